@@ -100,7 +100,7 @@ fencing:
   rebootsMax: 3               # a node that fails again after this many reboots in a row is left off
   stableAfter: 30m            # a node that stays a member for this long starts a new count
   tries: 1                    # tries for an action within one attempt, unless the device sets it
-  probeEvery: 60s             # the interval at which each member probes each fence path to a node
+  probeEvery: 60s             # the interval at which a prober checks each fence path to a node
   # plugIns: /etc/cluster/plugins  # third-party fencing plug-ins, a folder each (docs/developing/plug-ins.md)
   # identities: [...]         # this machine's identity at its management controller (UUID, serial numbers); default: read from the firmware
   # Devices local to this file. They apply to nodes that no cluster-wide device targets ('clusterctl device add', docs/fencing/devices.md).

@@ -76,7 +76,10 @@ internal sealed class DeviceInquiry
         // Controllers lock an account whose password is refused again and again.
         FenceProbe? known = source.Paths.FindingOf(name, question.Target)?.Probe;
         if (known?.Failure is FenceFailure.Authentication or FenceFailure.WrongTarget
-            || source.UnboundOf(name, question.Target, known) is not null)
+            || (known is null && Array.Exists(source.ReportsOf(name, question.Target), IsForbidding))
+            || source.UnboundOf(name, question.Target, known) is not null
+            || await source.Paths.RequireListAsync(name, question.Target, question.Deadline, cancellation).ConfigureAwait(false)
+                is not null)
         {
             return DeviceReading.Unknown;
         }
@@ -88,6 +91,10 @@ internal sealed class DeviceInquiry
             _ => DeviceReading.Unknown,
         };
     }
+
+    private static bool IsForbidding(KnownPath report) =>
+        report.Failure == FenceDriver.Word(FenceFailure.Authentication)
+        || report.Failure == FenceDriver.Word(FenceFailure.WrongTarget);
 
     /// <summary>The "off" of a passive device switches nothing: it waits for the notice.</summary>
     private async Task<DeviceReading> ListenAsync(

@@ -30,7 +30,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         engine.Follow(runtime);
         Follow(
             (operation, cancellation) => runtime.ReadAsync((node, _) => LedgerWords.MayStillRun(node.State, operation), cancellation),
-            cancellation => runtime.ReadAsync((node, _) => FencingViewReader.Read(node, node.State, self), cancellation));
+            cancellation => runtime.ReadAsync((node, _) => engine.Read(node, node.State, self), cancellation));
     }
 
     internal void Follow(Func<OperationId, CancellationToken, Task<bool>> mayStillRun, Func<CancellationToken, Task<FencingView>>? readFencing = null) =>

@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
@@ -14,6 +15,7 @@ internal sealed class FenceEngine : IAsyncDisposable
     private readonly DeviceSource _ofFile;
     private readonly DeviceSource _ofCluster;
     private readonly DeviceInquiry _inquiry = new();
+    private readonly FencingViewReader _reader;
     private volatile FencingView? _view;
 
     public FenceEngine(FenceAgentRegistry registry, ISecretSource secrets, FenceDeviceSet fileDevices, ProberOptions? probing = null, TimeProvider? time = null)
@@ -26,6 +28,7 @@ internal sealed class FenceEngine : IAsyncDisposable
         ClusterPaths = new PathProber(ClusterDevices, probing ?? new ProberOptions(), time ?? TimeProvider.System);
         _ofFile = new DeviceSource(FileDevices, FilePaths, isFile: true, UnboundOf);
         _ofCluster = new DeviceSource(ClusterDevices, ClusterPaths, isFile: false, UnboundOf);
+        _reader = new FencingViewReader(_ofFile.LevelsOf);
     }
 
     public FenceAgentRegistry Registry { get; }
@@ -48,6 +51,13 @@ internal sealed class FenceEngine : IAsyncDisposable
     /// <summary>The version under which the state knows a device of this daemon's file; 0 if there is none of that name.</summary>
     public ulong FileVersionOf(string device, string target) => _ofFile.KeyOf(device, target)?.Version ?? 0;
 
+    /// <inheritdoc cref="DeviceSource.ReportsOf"/>
+    public KnownPath[] FileReportsOf(string device, string target) => _ofFile.ReportsOf(device, target);
+
+    /// <summary>Copies a node's state, or the copy of it on which a dry run works. On the node's loop.</summary>
+    public FencingView Read(ClusterNode node, ClusterState state, NodeId self) =>
+        (state == node.State ? _reader : new FencingViewReader(_ofFile.LevelsOf)).Read(node, state, self);
+
     /// <summary>An engine without devices and plug-ins, for a server that is asked about something else.</summary>
     public static FenceEngine Empty()
     {
@@ -66,7 +76,8 @@ internal sealed class FenceEngine : IAsyncDisposable
     {
         DeviceSource source = attempt.Devices.Count > 0 ? _ofCluster : _ofFile;
         IReadOnlyList<string> devices = DevicesOf(attempt);
-        (FenceAttempt left, FenceResult? wrong) = await new WrongMachineCheck(source.Paths).RunAsync(attempt, devices, cancellation).ConfigureAwait(false);
+        (FenceAttempt left, FenceResult? wrong) = await new WrongMachineCheck(source.Paths, source.ReportedWrong)
+            .RunAsync(attempt, devices, cancellation).ConfigureAwait(false);
         if (wrong is not null)
         {
             return (wrong, []);
@@ -120,13 +131,21 @@ internal sealed class FenceEngine : IAsyncDisposable
         attempt.Devices.Count > 0 ? attempt.Devices : _ofFile.Executor.DeviceNames(attempt.Target, attempt.Level);
 
     /// <summary>This is what the cluster knows from now on. A view that is older than one that was known already, as one of two requests may bring it, is left out.</summary>
-    public void Know(FencingView view)
+    public void Know(FencingView view, bool hasNewLists = false)
     {
         lock (_knowing)
         {
             if (_view is var former && view.Applied >= (former?.Applied ?? 0))
             {
-                _view = view;
+                _view = _ofFile.View = _ofCluster.View = view;
+
+                // The reader makes a new plan with every change. A device in trouble gets another try.
+                if (view.Plan is not null && view.Plan == former?.Plan && !hasNewLists
+                    && view.Devices.All(device => ClusterDevices.TroubleOf(device.Config.Name) is null))
+                {
+                    return;
+                }
+
                 KnowAlone(view);
                 foreach (KnownTarget target in view.Targets)
                 {
@@ -145,10 +164,20 @@ internal sealed class FenceEngine : IAsyncDisposable
         ClusterDevices.Apply(
             view.Devices.Select(device => Named(ReplicatedDevice.Of(device.Config, device.Version, view.Tries), usedFor)));
         FenceNode[] nodes = [.. view.Targets.Select(target => MachineName.Without(target.Node))];
-        FilePaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, granted: (device, target) =>
-            DeadlineOf(view, FileDevices.Devices.FirstOrDefault(each => each.Name == device)?.Agent, target));
-        ClusterPaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, usedFor, (device, target) => GrantedFor(view, device, target));
+        FilePaths.KnowShares(view.Self, nodes, view.Members, view.ProbeEvery, usedFor: null, OfFile, SharesOf(view.FilePlan));
+        ClusterPaths.KnowShares(view.Self, nodes, view.Members, view.ProbeEvery, usedFor, OfCluster, SharesOf(view.Plan));
+
+        TimeSpan OfFile(string device, string target) => DeadlineOf(view, FileDevices.Find(device)?.Agent, target);
+        TimeSpan OfCluster(string device, string target) => GrantedFor(view, device, target);
     }
+
+    private static Dictionary<string, ProbeShare>? SharesOf(ProbePlan? plan) => plan?.Duties.ToDictionary(
+        duty => duty.Device,
+        duty => new ProbeShare(duty.Targets.ToDictionary(each => each.Name, each => each.Rank), duty.Gap, duty.Burst, duty.Delay)
+        {
+            ListsExcept = duty.Lists ? plan.CoveredBy(duty.Device).ToHashSet() : null,
+            IsBatched = duty.IsBatched,
+        });
 
     /// <summary>
     /// A device that has only a pattern or labels gets the names of the nodes that it is used for. Without them, an agent that
@@ -162,6 +191,11 @@ internal sealed class FenceEngine : IAsyncDisposable
     /// <summary>Probes soon the paths about which another member has found out something that this one's probe does not show.</summary>
     private void ProbeAgain(KnownTarget target, KnownTarget? former)
     {
+        if (ReferenceEquals(target, former))
+        {
+            return;
+        }
+
         string name = target.Node.Name;
         if (MachineName.Of(target.Node) != MachineName.Of((former ?? target).Node))
         {
@@ -184,14 +218,29 @@ internal sealed class FenceEngine : IAsyncDisposable
             }
         }
 
-        foreach (KnownPath path in target.Paths.Except(former?.Paths ?? target.Paths))
+        Verify(ClusterPaths, target.Paths.Except(former?.Paths ?? target.Paths));
+        Verify(FilePaths, target.FilePaths.Except(former?.FilePaths ?? target.FilePaths));
+
+        void Verify(PathProber paths, IEnumerable<KnownPath> news)
         {
-            if (path is { Sound: false, Failure: not "authentication" } && ClusterPaths.FindingOf(path.Device, name)?.IsSound == true)
+            foreach (KnownPath path in news)
             {
-                ClusterPaths.Hurry(path.Device, name);
+                if (path is { Sound: false, Failure: not "authentication" }
+                    && paths.FindingOf(path.Device, name)?.IsSound == true)
+                {
+                    paths.Hurry(path.Device, name);
+                }
             }
         }
     }
+
+    /// <summary>The findings of this daemon's file, under the versions by which the state knows its devices.</summary>
+    public IEnumerable<PathFinding> FileFindings() => FilePaths.Findings.Select(
+        each => each with { Path = each.Path with { DeviceVersion = FileVersionOf(each.Path.Device, each.Path.Target) } });
+
+    /// <inheritdoc cref="PathProber.ExpireUnscheduled"/>
+    public bool ExpireUnscheduled(TimeSpan maxAge) =>
+        FilePaths.ExpireUnscheduled(maxAge) | ClusterPaths.ExpireUnscheduled(maxAge);
 
     /// <summary>Probes until it is stopped.</summary>
     public Task RunAsync(CancellationToken cancellation) => Task.WhenAll(FilePaths.RunAsync(cancellation), ClusterPaths.RunAsync(cancellation));

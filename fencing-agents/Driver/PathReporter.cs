@@ -15,7 +15,12 @@ internal static class PathReporter
     /// <param name="view">The replicated state.</param>
     /// <param name="findings">What this node found.</param>
     /// <param name="identities">What its machine says of itself.</param>
-    public static PathReport? Missing(FencingView view, IReadOnlyList<PathFinding> findings, IReadOnlyList<string> identities)
+    /// <param name="ofFile">What it found of the devices in its file, which is reported where it follows a plan.</param>
+    public static PathReport? Missing(
+        FencingView view,
+        IReadOnlyList<PathFinding> findings,
+        IReadOnlyList<string> identities,
+        IEnumerable<PathFinding>? ofFile = null)
     {
         if (!view.IsReplicated || view.Incarnation == 0)
         {
@@ -23,16 +28,14 @@ internal static class PathReporter
         }
 
         var report = new PathReport { Node = view.SelfId, Incarnation = view.Incarnation };
-        foreach (PathFinding finding in findings)
-        {
-            PathState state = Of(finding);
-            state.IsPassive = finding.Probe.IsPassive && view.HasEarnedEvidence;
-            if (report.Paths.Count < MostPaths && view.FindDevice(finding.Path.Device)?.Version == finding.Path.DeviceVersion && !IsKnown(view, state))
-            {
-                report.Paths.Add(state);
-            }
-        }
-
+        PathState[] found =
+        [
+            .. findings.Where(each => view.FindDevice(each.Path.Device)?.Version == each.Path.DeviceVersion)
+                .Where(each => view.FindTarget(each.Path.Target) is not null).Select(each => Of(each, view, isOfFile: false)),
+        ];
+        IEnumerable<PathState> news = view.Plan?.News(found) ?? found.Where(state => !IsKnown(view, state));
+        List<PathState> fileNews = view.FilePlan?.News([.. (ofFile ?? []).Select(each => Of(each, view, isOfFile: true))]) ?? [];
+        report.Paths.AddRange(news.Concat(fileNews).Take(MostPaths));
         bool told = view.FindTarget(view.Self)?.Node.Identities.SequenceEqual(identities, StringComparer.Ordinal) != false;
         if (!told && identities.Count > 0)
         {
@@ -43,8 +46,7 @@ internal static class PathReporter
     }
 
     private static bool IsKnown(FencingView view, PathState state) =>
-        view.FindTarget(state.Target) is not { } target
-        || target.Paths.Any(known => known.Device == state.Device
+        view.FindTarget(state.Target)!.Paths.Any(known => known.Device == state.Device
             && known.DeviceVersion == state.DeviceVersion
             && known.Reporter == view.Self
             && known.Sound == (state.Verdict == PathVerdict.PathSound)
@@ -53,8 +55,10 @@ internal static class PathReporter
             && known.SeenIdentity == state.SeenIdentity);
 
     // The detail is told with a change, but is none: how long something took must not make the log grow.
-    private static PathState Of(PathFinding finding) => new()
+    private static PathState Of(PathFinding finding, FencingView view, bool isOfFile) => new()
     {
+        IsOfFile = isOfFile,
+        IsPassive = finding.Probe.IsPassive && view.HasEarnedEvidence,
         Device = finding.Path.Device,
         DeviceVersion = finding.Path.DeviceVersion,
         Target = finding.Path.Target,

@@ -7,7 +7,7 @@ namespace Cluster.Fencing.Driver;
 /// and a path that was not probed yet is, where machines can be told apart at all, before anything is switched off. Addresses may have been exchanged since that probe: what is
 /// known goes along with the attempt, and agents whose devices say what they belong to look once more, in the session in which they act.
 /// </summary>
-internal sealed class WrongMachineCheck(PathProber paths)
+internal sealed class WrongMachineCheck(PathProber paths, Func<string, string, KnownPath?> reportedWrong)
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(2);
 
@@ -16,6 +16,14 @@ internal sealed class WrongMachineCheck(PathProber paths)
     public async Task<(FenceAttempt Left, FenceResult? Wrong)> RunAsync(FenceAttempt attempt, IReadOnlyList<string> devices, CancellationToken cancellation)
     {
         long started = Stopwatch.GetTimestamp();
+        FenceResult?[] lists = await Task.WhenAll(
+            devices.Select(device => paths.RequireListAsync(device, attempt.Target, attempt.Deadline / 2, cancellation)))
+            .ConfigureAwait(false);
+        if (Array.Find(lists, failure => failure is not null) is { } unlisted)
+        {
+            return (attempt, unlisted);
+        }
+
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         TimeSpan quarter = attempt.Deadline / 4;
         limit.CancelAfter(quarter < s_longest ? quarter : s_longest);
@@ -34,6 +42,12 @@ internal sealed class WrongMachineCheck(PathProber paths)
     private async Task<PathFinding?> LookAsync(FenceAttempt attempt, string device, CancellationToken limit)
     {
         PathFinding? known = paths.FindingOf(device, attempt.Target);
+        if (known?.Probe.Failure != FenceFailure.WrongTarget && reportedWrong(device, attempt.Target) is { } report)
+        {
+            FenceProbe probe = ProbeRun.Failed(FenceFailure.WrongTarget, report.Detail);
+            known = new PathFinding(new(device, report.DeviceVersion, attempt.Target), probe, IsSound: false, default, default);
+        }
+
         if (known is null ? attempt.Action != FenceAction.Off || !paths.KnowsMachines : known.Probe.Failure != FenceFailure.WrongTarget)
         {
             return known;

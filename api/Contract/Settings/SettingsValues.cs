@@ -132,7 +132,7 @@ public sealed record FencingValues
     /// <summary>Number of tries for an action within one attempt, unless the device sets it.</summary>
     public uint? Tries { get; init; }
 
-    /// <summary>The interval at which each member probes each fence path to a node, unless the device sets it.</summary>
+    /// <summary>The interval at which a prober checks each fence path to a node, unless the device sets it.</summary>
     public uint? ProbeEveryMs { get; init; }
 }
 

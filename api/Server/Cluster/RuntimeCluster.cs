@@ -226,7 +226,7 @@ internal sealed partial class RuntimeCluster(
         cancellation);
 
     /// <inheritdoc/>
-    public Task<FencingView> ReadFencingAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => FencingViewReader.Read(node, state, self), cancellation);
+    public Task<FencingView> ReadFencingAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => fencing.Read(node, state, self), cancellation);
 
     /// <inheritdoc/>
     public async Task<ServiceList> ReadServicesAsync(CancellationToken cancellation) =>

@@ -69,6 +69,13 @@ internal static class DeviceDocuments
         OnRunsOnTarget = about.OnRunsOnTarget,
     };
 
+    /// <summary>What this node and a target's probers have found of the devices in this node's file.</summary>
+    public static FencePathDocument[] FilePaths(FenceEngine engine, string target, string self) =>
+    [
+        .. FileReadiness.Findings(engine, target).Select(finding => Of(finding, self)),
+        .. FileReadiness.Reports(engine, target).Select(path => Of(path, target)),
+    ];
+
     /// <summary>What this node found.</summary>
     public static FencePathDocument Of(PathFinding finding, string self) => new()
     {

@@ -15,9 +15,7 @@ internal static class DrillReadiness
         {
             string[] names =
                 [.. engine.FileDevices.For(node, number).Select(device => device.Name).Order(StringComparer.Ordinal)];
-            IEnumerable<string> faults = names.Select(name => engine.FilePaths.FindingOf(name, node))
-                .Where(path => path is { IsSound: false })
-                .Select(path => $"{path!.Path.Device} {FenceDriver.Word(path.Probe.Failure)}");
+            IEnumerable<string> faults = names.Select(name => FaultOf(engine, name, node)).OfType<string>();
             return new DrillLevel
             {
                 Number = number,
@@ -65,6 +63,12 @@ internal static class DrillReadiness
         FenceDrillDocument? last = view.Drills.LastOrDefault(drill => drill.Node == readiness.Node);
         return readiness with { Levels = [.. levels], LastDrill = last };
     }
+
+    private static string? FaultOf(FenceEngine engine, string device, string node) =>
+        engine.FilePaths.FindingOf(device, node) is { } own
+            ? own.IsSound ? null : $"{device} {FenceDriver.Word(own.Probe.Failure)}"
+        : engine.FileReportsOf(device, node) is [var first, ..] all && !all.Any(path => path.Sound) ? $"{device} {first.Failure}"
+        : null;
 
     // The agent is asked, not the probes: a daemon does not probe the paths to its own node.
     private static async Task<bool> IsPassiveAsync(FenceEngine engine, string device, CancellationToken cancellation)

@@ -21,6 +21,7 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
     public async Task RunAsync(CancellationToken cancellation)
     {
         engine.ClusterPaths.Changed += _ => NoteFound();
+        engine.FilePaths.Changed += _ => NoteFound();
         Task probing = engine.RunAsync(cancellation);
         FencingView? view = null;
         ulong at = 0;
@@ -36,7 +37,7 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
                 {
                     view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
                     at = now;
-                    engine.Know(view);
+                    engine.Know(view, listed);
                     TellTroubles(applied);
                     NoteFound();
                 }
@@ -44,6 +45,11 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
                 if (_found.Task.IsCompleted)
                 {
                     Interlocked.Exchange(ref _found, NothingFound());
+                    if (engine.ExpireUnscheduled(view.ProbeEvery))
+                    {
+                        NoteFound();
+                    }
+
                     await ReportAsync(view, cancellation).ConfigureAwait(false);
                 }
             }
@@ -76,7 +82,7 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
 
     private async Task ReportAsync(FencingView view, CancellationToken cancellation)
     {
-        if (PathReporter.Missing(view, engine.ClusterPaths.Findings, identities) is not { } report)
+        if (PathReporter.Missing(view, engine.ClusterPaths.Findings, identities, engine.FileFindings()) is not { } report)
         {
             return;
         }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Consensus;
-using Cluster.Fencing;
 using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Runtime;
@@ -12,8 +11,9 @@ using Cluster.Runtime.Inspection;
 namespace Cluster.Api.Server.Fencing;
 
 /// <summary>
-/// Asks peers whether the devices in their files could fence this node, and answers their questions. Such probes are not
-/// replicated, and no daemon probes the paths to itself. A node asks a few peers, and only while its status is being read.
+/// Asks peers whether the devices in their files could fence this node, and answers their questions. A small cluster
+/// does not replicate such probes, and no daemon probes the paths to itself. A node asks a few peers, and only
+/// while its status is being read.
 /// </summary>
 internal sealed class OwnReadiness
 {
@@ -75,7 +75,7 @@ internal sealed class OwnReadiness
         {
             Readiness = readiness,
             Because = readiness == FenceReadiness.Ready ? null : because,
-            Paths = [.. probed.SelectMany(answer => answer.Paths)],
+            Paths = [.. probed.SelectMany(answer => answer.Paths).DistinctBy(path => (path.Device, path.From))],
         };
     }
 
@@ -86,11 +86,7 @@ internal sealed class OwnReadiness
             .. engine.FileDevices.Levels(target).Select(level => new FenceLevelProofDocument(
                 level, [.. engine.FileDevices.For(target, level).Select(device => device.Name)], null)),
         ];
-        FencePathDocument[] paths =
-        [
-            .. levels.SelectMany(level => level.Devices).Select(device => engine.FilePaths.FindingOf(device, target))
-                .OfType<PathFinding>().Select(finding => DeviceDocuments.Of(finding, engine.Self)),
-        ];
+        FencePathDocument[] paths = DeviceDocuments.FilePaths(engine, target, engine.Self);
         TargetReadiness found = FileReadiness.Of(engine, target, engine.Self) ?? ClusterProjection.NotProbed;
         return new(target, FencingProjection.Of(found.Readiness), DocumentMap.Optional(found.Because), paths) { Levels = levels };
     }

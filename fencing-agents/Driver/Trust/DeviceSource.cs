@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Cluster.Membership;
@@ -9,15 +11,39 @@ namespace Cluster.Fencing.Driver;
 internal sealed class DeviceSource(
     FenceDeviceSet devices, PathProber paths, bool isFile, Func<string, IReadOnlyList<string>, FenceProbe?, string?> unbound)
 {
+    private readonly ConditionalWeakTable<FenceDevice, ConcurrentDictionary<string, ulong>> _hashes = [];
+
     public FenceDeviceSet Devices => devices;
 
     public PathProber Paths => paths;
 
     public FenceExecutor Executor { get; } = new(devices);
 
+    /// <summary>The newest view; null before the first.</summary>
+    public FencingView? View { get; set; }
+
+    /// <summary>
+    /// Where only a few members probe a path: what the others have reported of it, in this daemon's configuration.
+    /// </summary>
+    public KnownPath[] ReportsOf(string name, string target) =>
+        View is { Plan: not null } view && view.FindTarget(target) is { } node && KeyOf(name, target) is { } key
+            ?
+            [
+                .. (isFile ? node.FilePaths : node.Paths)
+                    .Where(path => path.Device == name && path.DeviceVersion == key.Version && path.Reporter != view.Self),
+            ]
+            : [];
+
+    /// <summary>A prober's report that a device belongs to another machine. It stands in for a finding of this daemon.</summary>
+    public KnownPath? ReportedWrong(string name, string target) =>
+        Array.Find(ReportsOf(name, target), path => path.Failure == FenceDriver.Word(FenceFailure.WrongTarget));
+
+    /// <summary>The devices of each level of a target, by their own level numbers.</summary>
+    public IEnumerable<DeviceKey[]> LevelsOf(string target) => devices.Levels(target)
+        .Select(level => devices.For(target, level).Select(device => KeyOf(device, target)).ToArray());
+
     /// <summary>A device in its present configuration; null if there is none of that name.</summary>
-    public DeviceKey? KeyOf(string name, string target) =>
-        devices.Find(name) is { } device ? new DeviceKey(name, isFile, isFile ? Hash(device, target) : device.Version) : null;
+    public DeviceKey? KeyOf(string name, string target) => devices.Find(name) is { } device ? KeyOf(device, target) : null;
 
     /// <summary>Why a device that answered a probe like this might switch another machine; see <see cref="Placement"/>.</summary>
     public string? UnboundOf(string name, string target, FenceProbe? probe) =>
@@ -70,8 +96,11 @@ internal sealed class DeviceSource(
         }
     }
 
+    private DeviceKey KeyOf(FenceDevice device, string target) => new(
+        device.Name, isFile, isFile ? _hashes.GetValue(device, _ => new()).GetOrAdd(target, Hash, device) : device.Version);
+
     /// <summary>Covers what selects the machine, so that daemons with the same device in their files agree on it.</summary>
-    private static ulong Hash(FenceDevice device, string target)
+    private static ulong Hash(string target, FenceDevice device)
     {
         IEnumerable<string> parts =
         [

@@ -83,7 +83,8 @@ internal sealed class ProbeWitness(
         bool mayBeSuspended = !isOn && start.WasSuspect && ResumeGuard.MayResume(about.AlreadyOff);
         if (answer.Power != PowerState.Unknown && !mayBeSuspended)
         {
-            runtime.DeviceProbed(start with { IsFabric = about.Kind == FenceAgentKind.Fabric }, isOn);
+            start = start with { IsFabric = about.Kind == FenceAgentKind.Fabric, IsBatched = source.Paths.IsBatched(path) };
+            runtime.DeviceProbed(start, isOn);
 
             // Readiness must not change before the ledger has: a node may fail the moment that an operator reads it.
             await Settling.WaitAsync(runtime, start, s_maxSettling, cancellation).ConfigureAwait(false);

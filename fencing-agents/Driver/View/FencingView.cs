@@ -1,8 +1,13 @@
+using Cluster.Membership;
+
 namespace Cluster.Fencing.Driver;
 
 /// <summary>All that the replicated state says of fencing, read at one moment.</summary>
 public sealed record FencingView
 {
+    private readonly ILookup<string, KnownDevice> _devices = null!;
+    private readonly ILookup<string, KnownTarget> _targets = null!;
+
     /// <summary>The answering node's name.</summary>
     public required string Self { get; init; }
 
@@ -22,12 +27,26 @@ public sealed record FencingView
     public bool HasEarnedEvidence { get; init; }
 
     /// <summary>By name.</summary>
-    public required IReadOnlyList<KnownDevice> Devices { get; init; }
+    public required IReadOnlyList<KnownDevice> Devices
+    {
+        get;
+        init => (field, _devices) = (value, value.ToLookup(device => device.Config.Name));
+    }
 
     public required KnownTopology Topology { get; init; }
 
     /// <summary>All nodes, by number.</summary>
-    public required IReadOnlyList<KnownTarget> Targets { get; init; }
+    public required IReadOnlyList<KnownTarget> Targets
+    {
+        get;
+        init => (field, _targets) = (value, value.ToLookup(target => target.Node.Name));
+    }
+
+    /// <summary>What this member probes of the cluster's devices; null where each member probes every path.</summary>
+    public ProbePlan? Plan { get; init; }
+
+    /// <summary>The same for the devices of its file.</summary>
+    public ProbePlan? FilePlan { get; init; }
 
     /// <summary>How often each path is probed, where the device does not say.</summary>
     public required TimeSpan ProbeEvery { get; init; }
@@ -41,7 +60,7 @@ public sealed record FencingView
     /// <summary>How many daemons are members now.</summary>
     public int Members => Targets.Count(target => target.IsUp);
 
-    public KnownDevice? FindDevice(string name) => Devices.FirstOrDefault(device => device.Config.Name == name);
+    public KnownDevice? FindDevice(string name) => _devices[name].FirstOrDefault();
 
-    public KnownTarget? FindTarget(string node) => Targets.FirstOrDefault(target => target.Node.Name == node);
+    public KnownTarget? FindTarget(string node) => _targets[node].FirstOrDefault();
 }

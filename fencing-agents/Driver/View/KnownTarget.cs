@@ -20,6 +20,9 @@ public sealed record KnownTarget(
     string Because,
     IReadOnlyList<KnownPath> Paths)
 {
+    /// <summary>What members reported of the devices in their files. Only large clusters record that.</summary>
+    public IReadOnlyList<KnownPath> FilePaths { get; init; } = [];
+
     /// <summary>What each device has shown about it.</summary>
     public IReadOnlyList<DeviceTrust> Trust { get; init; } = [];
 

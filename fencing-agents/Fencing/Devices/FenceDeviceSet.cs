@@ -15,7 +15,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
     private readonly FenceAgentRegistry _registry;
     private readonly ISecretSource _secrets;
     private readonly Lock _change = new();
-    private ImmutableList<ConfiguredDevice> _devices = [];
+    private volatile DeviceIndex _devices = new([]);
     private volatile IReadOnlyList<FenceNode> _nodes = [];
 
     /// <summary>A set without devices, to be told of them by <see cref="Apply"/>.</summary>
@@ -39,7 +39,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
         set => _nodes = value;
     }
 
-    private ImmutableList<ConfiguredDevice> Now => Volatile.Read(ref _devices);
+    private ImmutableList<ConfiguredDevice> Now => _devices.All;
 
     /// <summary>Checks the devices and makes their agents. Reaches no device.</summary>
     /// <exception cref="FenceConfigurationException">
@@ -72,7 +72,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
             errors.AddRange(complaints);
         }
 
-        set._devices = made.ToImmutable();
+        set._devices = new(made.ToImmutable());
         if (errors.Count > 0)
         {
             set.DisposeAsync().AsTask().GetAwaiter().GetResult();
@@ -112,7 +112,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
                 _ = known?.RetireAsync(s_patience);
             }
 
-            Volatile.Write(ref _devices, next.ToImmutable());
+            _devices = new(next.ToImmutable());
             foreach (var gone in former.Values)
             {
                 _ = gone.RetireAsync(s_patience);
@@ -141,7 +141,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
 
     /// <summary>The levels at which the target can be fenced, ascending; empty when no device can fence it.</summary>
     public IReadOnlyList<int> Levels(string target) =>
-        [.. Now.Where(configured => IsFor(configured, target)).Select(configured => configured.Device.Level).Distinct().Order()];
+        [.. _devices.For(target).Select(configured => configured.Device.Level).Distinct().Order()];
 
     /// <summary>The devices that fence the target at one level, in the order of the configuration.</summary>
     public IReadOnlyList<FenceDevice> For(string target, int level) => Find(target, level).ConvertAll(configured => configured.Device);
@@ -153,16 +153,16 @@ public sealed class FenceDeviceSet : IAsyncDisposable
         lock (_change)
         {
             all = Now;
-            Volatile.Write(ref _devices, []);
+            _devices = new([]);
         }
 
         await Task.WhenAll(all.Select(configured => configured.RetireAsync(s_patienceAtEnd))).ConfigureAwait(false);
     }
 
     internal List<ConfiguredDevice> Find(string target, int level) =>
-        [.. Now.Where(configured => configured.Device.Level == level && IsFor(configured, target))];
+        [.. _devices.For(target).Where(configured => configured.Device.Level == level)];
 
-    internal ConfiguredDevice? Configured(string name) => Now.Find(configured => configured.Device.Name == name);
+    internal ConfiguredDevice? Configured(string name) => _devices.Named(name);
 
     /// <exception cref="FenceConfigurationException">Its agent refuses or can't describe it.</exception>
     internal async Task<FenceAgentDescription> DescribeAsync(ConfiguredDevice configured, CancellationToken cancellation)
@@ -201,14 +201,12 @@ public sealed class FenceDeviceSet : IAsyncDisposable
             var made = Make(configured.Device, former: null);
             if (made.Trouble is null)
             {
-                Volatile.Write(ref _devices, Now.SetItem(at, made));
+                _devices = new(Now.SetItem(at, made));
             }
 
             return made;
         }
     }
-
-    private static bool IsFor(ConfiguredDevice configured, string target) => !configured.Device.Disabled && configured.Matcher.Names(target);
 
     private ConfiguredDevice Make(FenceDevice device, ConfiguredDevice? former)
     {

@@ -7,8 +7,11 @@ internal static class ListedTargets
     public static SortedDictionary<string, IReadOnlyList<string>> Of(FenceTargetList list, IEnumerable<FenceNode> nodes)
     {
         var found = new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);
-        string[] names = [.. nodes.Select(node => node.Name)];
-        var entries = list.Targets.Select(target => (target.Plug, Nodes: target.Candidates(names))).ToArray();
+
+        // Names that can match agree up to their first dot.
+        var names = nodes.Select(node => node.Name).ToLookup(FirstPart, StringComparer.OrdinalIgnoreCase);
+        var entries = list.Targets.Select(target =>
+            (target.Plug, Nodes: target.Candidates(names[FirstPart(target.Plug)].Union(names[FirstPart(target.Alias)]))));
         foreach (var node in entries.SelectMany(entry => entry.Nodes, (entry, name) => (entry, name)).GroupBy(pair => pair.name))
         {
             // An entry that may be another node's must not be switched, and without it a supply may stay on.
@@ -41,4 +44,6 @@ internal static class ListedTargets
 
         return Of(list, nodes).GetValueOrDefault(target) ?? [];
     }
+
+    private static string FirstPart(string name) => name.Split('.')[0];
 }

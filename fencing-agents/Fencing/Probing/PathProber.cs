@@ -8,7 +8,6 @@ namespace Cluster.Fencing;
 /// </summary>
 public sealed class PathProber
 {
-    private static readonly TimeSpan s_grace = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_shortestSleep = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_longestSleep = TimeSpan.FromHours(1);
 
@@ -18,7 +17,8 @@ public sealed class PathProber
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private readonly SortedDictionary<(string Device, string Target), PathFinding> _findings = [];
-    private readonly Dictionary<string, (ulong Version, FenceTargetList List, long At)> _lists = new(StringComparer.Ordinal);
+    private readonly DeviceLists _lists;
+    private IReadOnlyDictionary<string, ProbeShare>? _shares;
     private IReadOnlyList<FenceNode> _nodes = [];
     private Func<string, string, TimeSpan>? _granted;
     private string _self = "";
@@ -35,6 +35,7 @@ public sealed class PathProber
         _devices = devices;
         _options = options;
         _time = time;
+        _lists = new DeviceLists(devices, options, time, Charge);
         _schedule = new ProbeSchedule(options, chance ?? Random.Shared.NextDouble);
     }
 
@@ -69,17 +70,30 @@ public sealed class PathProber
         int members,
         TimeSpan? every = null,
         IReadOnlyDictionary<string, SortedSet<string>>? usedFor = null,
-        Func<string, string, TimeSpan>? granted = null)
+        Func<string, string, TimeSpan>? granted = null) =>
+            KnowShares(self, nodes, members, every, usedFor, granted, shares: null);
+
+    /// <summary>With shares, by device, this daemon probes only those, within their budgets.</summary>
+    internal void KnowShares(
+        string self,
+        IReadOnlyList<FenceNode> nodes,
+        int members,
+        TimeSpan? every,
+        IReadOnlyDictionary<string, SortedSet<string>>? usedFor,
+        Func<string, string, TimeSpan>? granted,
+        IReadOnlyDictionary<string, ProbeShare>? shares)
     {
         ArgumentNullException.ThrowIfNull(nodes);
         var paths = new List<(FencePath, TimeSpan)>();
         lock (_lock)
         {
             // Who lives anew, or says something else of its watchdog, is not known by what was found before.
-            var renewed = nodes.Where(node => _nodes.Any(former => former.Name == node.Name && former.SelfFencing != node.SelfFencing)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+            var before = _nodes.ToLookup(node => node.Name);
+            var renewed = nodes.Where(node => before[node.Name].Any(former => former.SelfFencing != node.SelfFencing))
+                .Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
             var told = MachineIdentity.WithoutShared(nodes);
             var hasNewIdentities = !told.SelectMany(node => node.Identities).SequenceEqual(_nodes.SelectMany(node => node.Identities));
-            (_self, _nodes, _granted) = (self, told, granted);
+            (_self, _nodes, _granted, _shares) = (self, told, granted, shares);
             _devices.Nodes = told;
 
             // A device that passed while nothing could be compared may now turn out to be another node's.
@@ -93,16 +107,14 @@ public sealed class PathProber
             foreach (var device in _devices.Devices.Where(device => !device.Disabled))
             {
                 var pace = device.ProbeEvery ?? every ?? _options.Every;
-                var all = _options.BetweenProbesOfAllMembers * Math.Max(members, 1);
+                var all = shares is null ? _options.BetweenProbesOfAllMembers * Math.Max(members, 1) : TimeSpan.Zero;
                 paths.AddRange(TargetsOf(device, usedFor?.GetValueOrDefault(device.Name)).Select(target => (new FencePath(device.Name, device.Version, target), pace > all ? pace : all)));
             }
 
             var wanted = paths.Select(path => path.Item1).ToHashSet();
-            foreach (var key in _findings.Where(pair => !wanted.Contains(pair.Value.Path)).Select(pair => pair.Key).ToArray())
-            {
-                _findings.Remove(key);
-            }
-
+            Forget(finding => !wanted.Contains(finding.Path) && (shares is null || _schedule.Has(finding.Path)
+                || _devices.Find(finding.Path.Device)?.Version != finding.Path.DeviceVersion));
+            _schedule.Ration(shares?.AsEnumerable() ?? [], Now);
             _schedule.Set(paths, Now);
             foreach (var (path, _) in paths.Where(path => renewed.Contains(path.Item1.Target)))
             {
@@ -111,6 +123,47 @@ public sealed class PathProber
 
             Change();
         }
+    }
+
+    /// <summary>
+    /// Forgets old findings outside this daemon's shares, from an operator's probe or an action: nothing renews them.
+    /// </summary>
+    /// <returns>Whether there were any such findings, old or not.</returns>
+    internal bool ExpireUnscheduled(TimeSpan maxAge)
+    {
+        lock (_lock)
+        {
+            var any = _shares is not null && _findings.Values.Any(finding => !_schedule.Has(finding.Path));
+            Forget(finding => any && !_schedule.Has(finding.Path) && (_time.GetUtcNow() - finding.At).Duration() >= maxAge);
+            return any;
+        }
+    }
+
+    /// <summary>Whether a reading of a path may wait for others, to be published with them.</summary>
+    internal bool IsBatched(FencePath path) =>
+        _shares?.GetValueOrDefault(path.Device) is { IsBatched: true } share && share.Ranks.ContainsKey(path.Target);
+
+    /// <summary>With shares, few daemons keep a device's list, so the others fetch it when they need a plug.</summary>
+    /// <returns>Why the target's plugs are unknown, so that the device must not be called; else null.</returns>
+    internal async Task<FenceResult?> RequireListAsync(string name, string target, TimeSpan limit, CancellationToken cancellation)
+    {
+        if (_shares is null || _devices.Find(name) is not { TargetsListedByDevice: true } device
+            || device.PlugsOf(target).Count > 0)
+        {
+            return null;
+        }
+
+        await _lists.EnsureAsync(device).WaitAsync(limit, _time, cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellation.ThrowIfCancellationRequested();
+        return _devices.Configured(name) switch
+        {
+            { Trouble: not null } or { Listed.Failure: FenceFailure.None } => null,
+            { Listed: { } list } when list.Detail == FenceTargetList.Unsupported.Detail => null,
+            { Listed: { } list } => FenceResult.Failed(list.Failure, list.Detail),
+            _ => FenceResult.Failed(
+                FenceFailure.Unreachable, $"Fence device '{name}' did not list its targets in time. Check it."),
+        };
     }
 
     /// <summary>Whether any node has said what its machine is: without that no device can be told to be another one's.</summary>
@@ -177,7 +230,7 @@ public sealed class PathProber
                 changed = _changed.Task;
                 if (due is { } path)
                 {
-                    _schedule.Begin(path);
+                    _schedule.Begin(path, now);
                     _running++;
                 }
             }
@@ -211,42 +264,7 @@ public sealed class PathProber
     /// <summary>Asks a device which targets it has.</summary>
     /// <returns>Its answer; null when there is no such device, or an action is at it.</returns>
     public Task<FenceTargetList?> ListAsync(string device, CancellationToken cancellation) =>
-        ListAsync(device, waits: true, cancellation);
-
-    private async Task<FenceTargetList?> ListAsync(string device, bool waits, CancellationToken cancellation)
-    {
-        if (_devices.Configured(device) is not { } found)
-        {
-            return null;
-        }
-
-        var configured = _devices.Healed(found);
-        if (configured.Trouble is { } trouble)
-        {
-            return new FenceTargetList([], FenceFailure.Configuration, trouble);
-        }
-
-        var deadline = configured.Device.TimeFor(FenceAction.Monitor, _options.Deadline);
-        var list = await ProbeRun.GuardedAsync(
-            configured,
-            deadline + s_grace,
-            waits,
-            (agent, token) => agent.ListAsync(deadline, token),
-            (failure, detail) => new FenceTargetList([], failure, detail),
-            cancellation).ConfigureAwait(false);
-        if (list is not null)
-        {
-            lock (_lock)
-            {
-                // A device that does not answer has its targets still.
-                var kept = list.Failure != FenceFailure.None && _lists.TryGetValue(device, out var known) && known.Version == configured.Device.Version ? known.List : list;
-                configured.Listed = kept;
-                _lists[device] = (configured.Device.Version, kept, _time.GetTimestamp());
-            }
-        }
-
-        return list;
-    }
+        _lists.FetchAsync(device, waits: true, cancellation);
 
     /// <summary>Asks the devices that say themselves which targets they have, where the answer is missing or too old. <see cref="Know"/> then counts with it.</summary>
     /// <returns>Whether any was asked.</returns>
@@ -255,16 +273,8 @@ public sealed class PathProber
         var asked = false;
         foreach (var device in _devices.Devices.Where(device => device is { TargetsListedByDevice: true, Disabled: false }))
         {
-            bool fresh;
-            lock (_lock)
-            {
-                fresh = _lists.TryGetValue(device.Name, out var known) && known.Version == device.Version && _time.GetElapsedTime(known.At) < _options.ListLasts;
-            }
-
-            if (!fresh)
-            {
-                asked |= await ListAsync(device.Name, waits: false, cancellation).ConfigureAwait(false) is not null;
-            }
+            asked |= MayList(device)
+                && await _lists.FetchAsync(device.Name, waits: false, cancellation).ConfigureAwait(false) is not null;
         }
 
         return asked;
@@ -272,12 +282,44 @@ public sealed class PathProber
 
     private TimeSpan Now => TimeSpan.FromSeconds((double)_time.GetTimestamp() / _time.TimestampFrequency);
 
+    private bool MayList(FenceDevice device)
+    {
+        lock (_lock)
+        {
+            return _lists.Of(device, _options.ListLasts) is null && (_shares is null
+                || (_schedule.BudgetOf(device.Name) is { Share.ListsExcept: not null } budget
+                    && Now >= budget.OpensAt && _lists.Of(device, 2 * budget.Share.Gap) is null));
+        }
+    }
+
+    private void Charge(string device)
+    {
+        lock (_lock)
+        {
+            _schedule.BudgetOf(device)?.Spend(Now);
+        }
+    }
+
+    private void Forget(Func<PathFinding, bool> condition)
+    {
+        foreach (var finding in _findings.Values.Where(condition).ToArray())
+        {
+            _findings.Remove((finding.Path.Device, finding.Path.Target));
+        }
+    }
+
     private IEnumerable<string> TargetsOf(FenceDevice device, SortedSet<string>? usedFor)
     {
         var configured = _devices.Configured(device.Name);
-        var listed = device.TargetsListedByDevice && _lists.TryGetValue(device.Name, out var known) && known.Version == device.Version
-            ? ListedTargets.Of(known.List, _nodes)
-            : null;
+        var listed = device.TargetsListedByDevice && _lists.Of(device) is { } list ? ListedTargets.Of(list, _nodes) : null;
+        if (_shares is not null)
+        {
+            return _shares.GetValueOrDefault(device.Name) is { } share
+                ? share.Ranks.Keys.Union(
+                    listed?.Keys.Where(node => node != _self && share.ListsExcept?.Contains(node) == false) ?? [])
+                : [];
+        }
+
         return _nodes
             .Where(node => node.Name != _self
                 && (configured?.Matcher.Names(node) == true || usedFor?.Contains(node.Name) == true || listed?.ContainsKey(node.Name) == true))
@@ -301,6 +343,11 @@ public sealed class PathProber
             {
                 _running--;
                 _schedule.End(path, finding, Now);
+                if (_shares is not null && !_schedule.Has(path))
+                {
+                    Forget(each => each.Path == path);
+                }
+
                 Change();
             }
         }
@@ -317,6 +364,7 @@ public sealed class PathProber
 
     private async Task<PathFinding?> ProbeAsync(FencePath path, bool waits, CancellationToken cancellation)
     {
+        var unlisted = await RequireListAsync(path.Device, path.Target, _options.Deadline, cancellation).ConfigureAwait(false);
         if (_devices.Configured(path.Device) is not { } found)
         {
             return null;
@@ -336,6 +384,7 @@ public sealed class PathProber
         };
         var took = TimeSpan.Zero;
         var probe = (configured.Trouble ?? doubt) is { } trouble ? ProbeRun.Failed(FenceFailure.Configuration, trouble)
+            : unlisted is not null ? FenceProbe.From(unlisted)
             : Witness is { } witness ? await witness.WatchAsync(path, RunAsync, cancellation).ConfigureAwait(false)
             : await RunAsync(readsPower: false).ConfigureAwait(false);
         return probe is null ? null : Remember(path, probe, took);
@@ -345,7 +394,7 @@ public sealed class PathProber
             var started = Stopwatch.GetTimestamp();
             var answer = await ProbeRun.GuardedAsync(
                 configured,
-                deadline + s_grace,
+                deadline + ProbeRun.Grace,
                 waits,
                 (agent, token) => readsPower ? PowerProbe.RunAsync(agent, request, token) : agent.ProbeAsync(request, token),
                 ProbeRun.Failed,

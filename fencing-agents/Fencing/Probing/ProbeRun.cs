@@ -3,6 +3,9 @@ namespace Cluster.Fencing;
 /// <summary>One question to a device's probing agent: bounded in time, ended by an action that comes, and never an exception of a stranger's plug-in.</summary>
 internal static class ProbeRun
 {
+    /// <summary>How long after its deadline an agent may take to end by itself.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
+
     /// <returns>The answer; null when an action was, or came, at the device; unless it waits, also when a probe was.</returns>
     public static async Task<T?> GuardedAsync<T>(
         ConfiguredDevice device,

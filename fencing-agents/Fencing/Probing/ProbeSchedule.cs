@@ -10,6 +10,23 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
     private const int MostPatience = 10;
 
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private Dictionary<string, RequestBudget> _budgets = [];
+
+    /// <summary>These devices have budgets from now on. Before <see cref="Set"/>.</summary>
+    public void Ration(IEnumerable<KeyValuePair<string, ProbeShare>> shares, TimeSpan now)
+    {
+        var former = _budgets;
+        _budgets = [];
+        foreach (var (device, share) in shares)
+        {
+            _budgets[device] = former.GetValueOrDefault(device) ?? new RequestBudget(share, now);
+            _budgets[device].Share = share;
+        }
+    }
+
+    public RequestBudget? BudgetOf(string device) => _budgets.GetValueOrDefault(device);
+
+    public bool Has(FencePath path) => _entries.ContainsKey(Key(path));
 
     /// <summary>These are the paths from now on; those that were there keep their time.</summary>
     public void Set(IEnumerable<(FencePath Path, TimeSpan Every)> paths, TimeSpan now)
@@ -19,13 +36,16 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
         {
             var key = Key(path);
             gone.Remove(key);
+            var rank = BudgetOf(path.Device)?.Share.Ranks.GetValueOrDefault(path.Target);
             if (_entries.TryGetValue(key, out var known))
             {
-                known.Every = every;
+                (known.Every, known.Rank) = (every, rank);
             }
             else
             {
-                _entries[key] = new Entry(path) { Every = every, NextAt = now + Part(every < options.FirstWithin ? every : options.FirstWithin, chance()) };
+                var part = rank is { } place ? (Math.Min(place, 2) + chance()) / 3 : chance();
+                var first = Part(every < options.FirstWithin ? every : options.FirstWithin, part);
+                _entries[key] = new Entry(path) { Every = every, Rank = rank, NextAt = now + first };
             }
         }
 
@@ -35,13 +55,14 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
         }
     }
 
-    /// <summary>The path that has been due for longest, of a device that is not at work; null when none is due.</summary>
-    public FencePath? Due(TimeSpan now) => Waiting().Where(entry => entry.NextAt <= now).MinBy(entry => entry.NextAt)?.Path;
+    /// <summary>The most urgent path that is due, of a device that is not at work; null when none is due.</summary>
+    public FencePath? Due(TimeSpan now) =>
+        Waiting().Where(entry => DueAt(entry) <= now).MinBy(entry => (entry.Urgency, entry.NextAt))?.Path;
 
     /// <summary>How long until the next path is due, if no probe ends before; null when there is none.</summary>
     public TimeSpan? Wait(TimeSpan now)
     {
-        var next = Waiting().Select(entry => entry.NextAt).DefaultIfEmpty(TimeSpan.MaxValue).Min();
+        var next = Waiting().Select(DueAt).DefaultIfEmpty(TimeSpan.MaxValue).Min();
         return next == TimeSpan.MaxValue ? null : next > now ? next - now : TimeSpan.Zero;
     }
 
@@ -51,14 +72,16 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
     /// </summary>
     public void Hurry(FencePath path, TimeSpan now)
     {
-        if (_entries.TryGetValue(Key(path), out var entry))
+        if (_entries.TryGetValue(Key(path), out var entry) && entry is { Rank: null } or { IsProbed: true })
         {
+            entry.IsHurried = true;
             entry.NextAt = now + Part(entry.Every < options.FirstWithin ? entry.Every : options.FirstWithin, 0.5 + (0.5 * chance()));
         }
     }
 
-    public void Begin(FencePath path)
+    public void Begin(FencePath path, TimeSpan now)
     {
+        BudgetOf(path.Device)?.Spend(now);
         if (_entries.TryGetValue(Key(path), out var entry))
         {
             entry.Running = true;
@@ -75,7 +98,15 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
 
         entry.Running = false;
         entry.NextAt = now + Pause(entry, finding);
+        if (finding is not null)
+        {
+            entry.IsHurried = entry.IsProbed && finding.FailuresInARow == 1;
+            entry.IsProbed = true;
+        }
     }
+
+    private TimeSpan DueAt(Entry entry) =>
+        BudgetOf(entry.Path.Device)?.NextAt is { } allowed && allowed > entry.NextAt ? allowed : entry.NextAt;
 
     /// <summary>Paths of devices that are not at work.</summary>
     private IEnumerable<Entry> Waiting()
@@ -117,6 +148,16 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
         public TimeSpan Every { get; set; }
 
         public TimeSpan NextAt { get; set; }
+
+        /// <summary>Null if its device has no budget.</summary>
+        public int? Rank { get; set; }
+
+        public bool IsProbed { get; set; }
+
+        public bool IsHurried { get; set; }
+
+        /// <summary>Paths queue for a budget: first those with news, then first probes, then repetitions.</summary>
+        public int Urgency => Rank is not { } rank ? 0 : IsHurried ? -1 : IsProbed ? int.MaxValue : rank;
 
         public bool Running { get; set; }
 

@@ -136,7 +136,8 @@ public class ProbePlanTests
         Begin(30, isShared: true);
         NodeId[] chosen = [.. Assign().ProbersOf("own", new(1))];
         NodeId[] owners = [.. Members.Select(node => node.Id).Except(chosen).TakeLast(2)];
-        PathState path = new() { Device = "own", DeviceVersion = 7, IsOfFile = true, Target = "n1", Verdict = PathVerdict.PathSound };
+        PathState path =
+            new() { Device = "own", DeviceVersion = 7, IsOfFile = true, Target = "n1", Verdict = PathVerdict.PathSound };
         foreach (NodeId owner in owners)
         {
             ProbePlan plan = Assign().PlanOf(owner);
@@ -219,7 +220,8 @@ public class ProbePlanTests
 
             foreach ((NodeId member, ProbePlan plan) in plans)
             {
-                _found[member] = [.. plan.Duties.SelectMany(duty => duty.Targets, (duty, to) => Probe(member, duty.Device, to.Name))];
+                _found[member] =
+                    [.. plan.Duties.SelectMany(duty => duty.Targets, (duty, to) => Probe(member, duty.Device, to.Name))];
                 Report(member, plan.News(_found[member]));
             }
         }

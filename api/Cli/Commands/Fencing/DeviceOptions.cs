@@ -44,7 +44,7 @@ internal sealed class DeviceOptions
     private readonly Option<string?> _status = new("--status-timeout") { Description = "Timeout for a probe; values above 10s have no effect.", HelpName = "TIME" };
     private readonly Option<int?> _tries = new("--tries") { Description = "Number of tries within an action's timeout. Does not apply to powering on.", HelpName = "COUNT" };
     private readonly Option<int?> _concurrency = new("--concurrency") { Description = "Maximum number of concurrent actions on the device.", HelpName = "COUNT" };
-    private readonly Option<string?> _probe = new("--probe-every") { Description = "Interval at which each node probes each of the device's paths.", HelpName = "TIME" };
+    private readonly Option<string?> _probe = new("--probe-every") { Description = "Interval at which a prober checks each of the device's paths.", HelpName = "TIME" };
     private readonly Option<bool> _disable = new("--disable") { Description = "Stop using and probing the device. Levels that need it are skipped too." };
     private readonly Option<bool> _enable = new("--enable") { Description = "Enable a disabled device." };
 

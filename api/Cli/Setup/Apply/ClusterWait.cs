@@ -10,6 +10,8 @@ namespace Cluster.Api.Cli.Setup;
 /// <summary>Waits for a cluster that has just been started, and reports what it waits for. All waits share one timeout.</summary>
 internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter progress)
 {
+    private readonly Dictionary<string, FencePathDocument?> _sampled = [];
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Every start passes through states that look like faults; only one that lasts is worth a line.</summary>
@@ -63,6 +65,11 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
 
             (FenceReadinessList list, _) = await api
                 .GetAsync("/v1/fencing/readiness", ApiJson.Default.FenceReadinessList, cancellation).ConfigureAwait(false);
+            if (!node.Arbiter && cluster.Nodes.Count > Membership.ProbeAssignment.ProbersOfATarget + 1)
+            {
+                return await SampleAsync(name, list, cancellation).ConfigureAwait(false);
+            }
+
             return (from path in list.Nodes.Where(each => each.Node != name && !node.Arbiter).SelectMany(each => each.Paths)
                     group path by (path.Node, path.Device) into probes
                     let own = probes.FirstOrDefault(each => each.From == name)
@@ -73,6 +80,34 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
         ExitCode.NotHealthy,
         $"{name} is installed and its services run; fix the cause, and see 'clusterctl status'",
         cancellation);
+
+    /// <summary>
+    /// A new member of a large cluster may be no prober, so it is asked to probe a few paths that work from others. Each is
+    /// tried once, because controllers lock accounts.
+    /// </summary>
+    private async Task<string?> SampleAsync(string name, FenceReadinessList list, CancellationToken cancellation)
+    {
+        IEnumerable<FencePathDocument> working =
+            list.Nodes.Where(each => each.Node != name).SelectMany(each => each.Paths).Where(path => path.Sound);
+        foreach (FencePathDocument path in working.DistinctBy(each => each.Device).Take(3))
+        {
+            if (_sampled.GetValueOrDefault(path.Device) is not { } own)
+            {
+                string url =
+                    $"/v1/fencing/devices/{Uri.EscapeDataString(path.Device)}/probe?target={Uri.EscapeDataString(path.Node)}";
+                (FenceProbeDocument probe, _) =
+                    await api.PostAsync(url, ApiJson.Default.FenceProbeDocument, cancellation).ConfigureAwait(false);
+                _sampled[path.Device] = own = probe.Paths is [var only] ? only : null;
+            }
+
+            if (own is not { Sound: true })
+            {
+                return $"{name} can't fence {path.Node} by {path.Device}: {own?.Detail ?? "not probed yet"}";
+            }
+        }
+
+        return null;
+    }
 
     private Task UntilAsync(Func<ClusterDocument, string?> obstacle, int code, string outcome, CancellationToken cancellation) =>
         PollAsync(cluster => Task.FromResult(obstacle(cluster)), code, outcome, cancellation);

@@ -30,7 +30,7 @@ internal static class FencePathEndpoints
         routes.MapGet("/v1/fencing/readiness", ReadinessAsync)
             .WithName("getFenceReadiness").WithTags("fencing")
             .WithSummary("Whether each node could be fenced now")
-            .WithDescription("Based on the members' continuous probes. Includes every path from every member, and when a drill last proved each level.");
+            .WithDescription("Based on the members' continuous probes. Includes every path from each of its probers, and when a drill last proved each level.");
         routes.MapPost("/v1/fencing/devices/{name}/probe", ProbeAsync)
             .WithName("probeFenceDevice").WithTags("fencing")
             .Takes(ApiRole.Operator)
@@ -79,9 +79,8 @@ internal static class FencePathEndpoints
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
         FenceReadinessDocument? fromPeers = await cluster.RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
         DrillsView drills = await cluster.ReadDrillsAsync(cancellation).ConfigureAwait(false);
-        ILookup<string, PathFinding> found = engine.FilePaths.Findings.ToLookup(finding => finding.Path.Target);
         FenceReadinessList all = ReadinessAdvice.Qualify(
-            view.Targets.Select(target => DrillReadiness.Add(WithRemedy(Of(target, view, engine, found)), target, drills, engine)),
+            view.Targets.Select(target => DrillReadiness.Add(WithRemedy(Of(target, view, engine)), target, drills, engine)),
             await cluster.ReadAsync(cancellation).ConfigureAwait(false),
             fromPeers);
         return TypedResults.Ok(new FenceReadinessList([.. filter.Apply(ListKinds.Readiness, all.Nodes)]));
@@ -95,7 +94,7 @@ internal static class FencePathEndpoints
             : node;
 
     private static FenceReadinessDocument Of(
-        KnownTarget target, FencingView view, FenceEngine engine, ILookup<string, PathFinding> found)
+        KnownTarget target, FencingView view, FenceEngine engine)
     {
         if (target.IsOfCluster)
         {
@@ -106,8 +105,7 @@ internal static class FencePathEndpoints
                 [.. target.Paths.Select(path => DeviceDocuments.Of(path, target.Node.Name))]);
         }
 
-        // Devices of daemons' own files are nobody's business but theirs: what this one found is all that can be said here.
-        FencePathDocument[] own = [.. found[target.Node.Name].Select(finding => DeviceDocuments.Of(finding, view.Self))];
+        FencePathDocument[] own = DeviceDocuments.FilePaths(engine, target.Node.Name, view.Self);
         (Membership.Protocol.Readiness readiness, string because) =
             FileReadiness.Of(engine, target.Node.Name, view.Self)
             ?? (engine.FileDevices.Levels(target.Node.Name).Count > 0

@@ -8,9 +8,9 @@ namespace Cluster.Membership;
 /// </summary>
 /// <remarks>
 /// The probers are the first three of: members that have found the level healthy, members that reach its device for another
-/// target, members that have reported a failure, and all others. So a prober keeps its duty until it leaves or another member does
-/// better, and a shared device has the same probers for all its targets. While a prober fails, the other members try in turn. They
-/// report only a success, so a dead device fills neither the log nor the state.
+/// target, members that have reported a failure, and all others. So a prober keeps its duty until it leaves or another member
+/// does better, and a shared device has the same probers for all its targets. While a prober fails, the other members try in
+/// turn. They report only a success, so a dead device fills neither the log nor the state.
 /// </remarks>
 public sealed class ProbeAssignment
 {
@@ -105,7 +105,8 @@ public sealed class ProbeAssignment
 
         IEnumerable<PathRecord> all =
             _state.Nodes.SelectMany(node => _isOfFile ? _state.FilePathsTo(node.Id) : _state.PathsTo(node.Id));
-        return new ProbePlan(member, duties, _devices, [.. all.Where(path => path.Reporter == member).Select(path => path.State)]);
+        return new ProbePlan(
+            member, duties, _devices, [.. all.Where(path => path.Reporter == member).Select(path => path.State)]);
     }
 
     /// <summary>A suspect node soon returns or goes down, unless it is in maintenance.</summary>
@@ -135,7 +136,8 @@ public sealed class ProbeAssignment
             level.Point = point;
             level.Probers =
             [
-                .. Nearest(level.Able).Concat(able).Concat(Nearest(level.Reporters)).Concat(reporters).Concat(_members.From(point))
+                .. Nearest(level.Able).Concat(able).Concat(Nearest(level.Reporters)).Concat(reporters)
+                    .Concat(_members.From(point))
                     .Where(member => member != level.Target.Id).Distinct().Take(ProbersOfATarget),
             ];
 

@@ -8,7 +8,9 @@ namespace Cluster.Membership;
 /// <param name="Delay">How long the member waits before its first probe, from when it got a duty at this device.</param>
 public sealed record ProbeDuty(string Device, IReadOnlyList<ProbeTarget> Targets, TimeSpan Gap, int Burst, TimeSpan Delay)
 {
-    /// <summary>Whether the member also fetches the device's list, and probes the listed nodes that have no probers yet.</summary>
+    /// <summary>
+    /// Whether the member also fetches the device's list, and probes the listed nodes that have no probers yet.
+    /// </summary>
     public bool Lists { get; init; }
 
     /// <summary>Whether its readings should have <see cref="ReadingStart.IsBatched"/>.</summary>

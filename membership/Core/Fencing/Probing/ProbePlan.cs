@@ -107,6 +107,7 @@ public sealed class ProbePlan
         return path.Verdict == PathVerdict.PathBroken
             ? !level.NeedsTrials || level.Reporters.Count(other => other != _self) < ProbeAssignment.ProbersOfATarget
             : (level.NeedsTrials || (level.IsTargetUp && level.Able.Length < ProbeAssignment.ProbersOfATarget))
-                && level.Devices.All(device => results.GetValueOrDefault((device, path.Target))?.Verdict == PathVerdict.PathSound);
+                && level.Devices.All(device =>
+                    results.GetValueOrDefault((device, path.Target))?.Verdict == PathVerdict.PathSound);
     }
 }

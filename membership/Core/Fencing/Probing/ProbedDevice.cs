@@ -27,7 +27,9 @@ internal sealed class ProbedDevice(string name, FenceDeviceConfig? config)
         config?.Agent is "watchdog" or "manual" ? TimeSpan.FromMilliseconds(1)
         : TimeSpan.FromSeconds(1) / Math.Max(config?.Concurrency ?? 1, 1);
 
-    /// <summary>For a device that lists its targets itself. A failed listing leaves no report, so silence counts as failure.</summary>
+    /// <summary>
+    /// For a device that lists its targets itself. A failed listing leaves no report, so silence counts as failure.
+    /// </summary>
     public void ChooseListers(ProberRing members)
     {
         NodeId[] able = [.. Levels.SelectMany(level => level.Able).Distinct().OrderBy(each => ProberRing.Distance(Point, each))];
@@ -89,7 +91,8 @@ internal sealed class ProbedDevice(string name, FenceDeviceConfig? config)
             if (level.Probers.Contains(member))
             {
                 long place = level.Probers.Count(other => other.CompareTo(member) < 0);
-                targets.Add(new(level.Target.Name, (int)((place + level.Target.Id.Value) % level.Probers.Length), IsTrial: false));
+                targets.Add(
+                    new(level.Target.Name, (int)((place + level.Target.Id.Value) % level.Probers.Length), IsTrial: false));
             }
             else if (level.NeedsTrials)
             {

@@ -42,7 +42,9 @@ internal sealed class ProbedLevel
 
     public IEnumerable<NodeId> Reporters => Reports.Select(path => path.Reporter).Distinct();
 
-    /// <summary>Whether a prober has a failure that another member might not have. What a device reads is the same for all.</summary>
+    /// <summary>
+    /// Whether a prober has a failure that another member might not have. What a device reads is the same for all.
+    /// </summary>
     public bool HasLocalFailure => Array.Exists(Reports, path => path.State.Verdict == PathVerdict.PathBroken
         && Probers.Contains(path.Reporter)
         && path.State.Failure is not (AttemptFailures.Unproven or AttemptFailures.OffWhileRunning));

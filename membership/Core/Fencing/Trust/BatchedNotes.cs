@@ -3,7 +3,9 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <summary>First readings of "on" that wait for this member's next path report; see <see cref="ReadingStart.IsBatched"/>.</summary>
+/// <summary>
+/// First readings of "on" that wait for this member's next path report; see <see cref="ReadingStart.IsBatched"/>.
+/// </summary>
 internal sealed class BatchedNotes(NodeId self, ClusterState state)
 {
     private readonly List<DeviceNote> _notes = [];

@@ -7,6 +7,8 @@ namespace Cluster.Membership;
 /// <param name="Unfencing">The devices that must let it in before it may hold anything, by name.</param>
 internal sealed record TargetPlan(bool IsNamed, IReadOnlyList<FenceLevel> Levels, IReadOnlyList<string> Unusable, IReadOnlyList<string> Unfencing)
 {
-    /// <summary>Enabled devices that name it but are in no usable level. They are probed, as a change may put them to use.</summary>
+    /// <summary>
+    /// Enabled devices that name it but are in no usable level. They are probed, as a change may put them to use.
+    /// </summary>
     public IReadOnlyList<string> Spare { get; init; } = [];
 }

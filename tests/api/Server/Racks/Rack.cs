@@ -21,6 +21,11 @@ internal sealed class Rack : IAsyncDisposable
 
     public RackMachine Target { get; } = new("n3", new Guid("c84a6f13-d902-47be-8e35-b79f04a1aa03"));
 
+    /// <summary>Further nodes, from n4 on.</summary>
+    public IReadOnlyList<RackMachine> More { get; init; } = [];
+
+    public RackMachine[] Machines => [Observer, Neighbour, Target, .. More];
+
     /// <summary>The machine that promises to be reset by its watchdog; null for none.</summary>
     public RackMachine? Guarded { get; set; }
 
@@ -35,7 +40,7 @@ internal sealed class Rack : IAsyncDisposable
 
     public async Task StartAsync(params FenceDevice[] ofFile)
     {
-        RackMachine[] machines = [Observer, Neighbour, Target];
+        RackMachine[] machines = Machines;
         NodePeer[] peers =
             [.. machines.Select(
                 (machine, at) => new NodePeer(new NodeId((uint)at + 1), machine.Name, "127.0.0.1", FreePorts.Take()))];
@@ -62,7 +67,7 @@ internal sealed class Rack : IAsyncDisposable
 
         await UntilAsync(
             state => state.FeatureLevel == FeatureLevels.Understood && state.Nodes.All(node => node.State == NodeLifeState.Up),
-            "three members at the newest feature level");
+            "all members at the newest feature level");
     }
 
     public Task AddAsync(FenceDeviceConfig device) =>

@@ -24,7 +24,8 @@ public class BatchedNoteTests
     public void A_reading_shares_the_entry_of_the_next_path_report()
     {
         var next = _rig.State.AppliedIndex.Next;
-        PathState path = new() { Device = "bmc", DeviceVersion = _rig.Bmc.Version, Target = "n3", Verdict = PathVerdict.PathSound };
+        PathState path =
+            new() { Device = "bmc", DeviceVersion = _rig.Bmc.Version, Target = "n3", Verdict = PathVerdict.PathSound };
         PathReport report = new() { Node = 1, Incarnation = _rig.Node.Incarnation.Value, Paths = { path } };
 
         _rig.Node.Submit(new Command { PathReport = report }, _rig.Driver.Now);

@@ -6,9 +6,9 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Machines;
 
 /// <summary>
-/// Probes the paths of one daemon's <see cref="ProbePlan"/>, or every path where none applies, now and then and soon after members
-/// or devices change. Each reading goes to the core, and verdicts that have changed go to the cluster. It leaves out a duty's gap,
-/// so that more readings race with faults.
+/// Probes the paths of one daemon's <see cref="ProbePlan"/>, or every path where none applies, now and then and soon after
+/// members or devices change. Each reading goes to the core, and verdicts that have changed go to the cluster. It leaves out a
+/// duty's gap, so that more readings race with faults.
 /// </summary>
 internal sealed class Prober(World world, Daemon daemon, RandomStream random)
 {
@@ -140,7 +140,8 @@ internal sealed class Prober(World world, Daemon daemon, RandomStream random)
         {
             _reported.Clear();
             List<DeviceView> devices = InUse();
-            ILookup<bool, PathState> found = readings.Select(each => Of(each.Device, each.Failure)).ToLookup(path => path.IsOfFile);
+            ILookup<bool, PathState> found =
+                readings.Select(each => Of(each.Device, each.Failure)).ToLookup(path => path.IsOfFile);
             report.Paths.AddRange(PlanOf(isOfFile: false, devices).News([.. found[false]]));
             report.Paths.AddRange(PlanOf(isOfFile: true, devices).News([.. found[true]]));
         }
