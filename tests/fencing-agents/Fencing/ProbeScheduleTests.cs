@@ -14,9 +14,9 @@ public sealed class ProbeScheduleTests
     {
         _schedule.Set([(s_one, s_minute), (s_two, s_minute), (s_other, s_minute)], TimeSpan.Zero);
         var now = TimeSpan.FromSeconds(3);
-        _schedule.Begin(s_one);
+        _schedule.Begin(s_one, TimeSpan.Zero);
         Assert.Equal(s_other, _schedule.Due(now));
-        _schedule.Begin(s_other);
+        _schedule.Begin(s_other, TimeSpan.Zero);
         Assert.Null(_schedule.Due(now));
         Assert.Null(_schedule.Wait(now));
         _schedule.End(s_one, Finding(s_one, FenceFailure.None), now);
@@ -61,7 +61,7 @@ public sealed class ProbeScheduleTests
 
     private TimeSpan After(FenceFailure failure, bool sound = true, int failures = 0)
     {
-        _schedule.Begin(s_one);
+        _schedule.Begin(s_one, TimeSpan.Zero);
         _schedule.End(s_one, Finding(s_one, failure) with { IsSound = sound, FailuresInARow = failures }, TimeSpan.Zero);
         return _schedule.Wait(TimeSpan.Zero)!.Value;
     }

@@ -93,8 +93,7 @@ internal static class FencePathEndpoints
             ? node with { Because = $"{node.Because}. {unbound.Detail}" }
             : node;
 
-    private static FenceReadinessDocument Of(
-        KnownTarget target, FencingView view, FenceEngine engine)
+    private static FenceReadinessDocument Of(KnownTarget target, FencingView view, FenceEngine engine)
     {
         if (target.IsOfCluster)
         {
