@@ -76,6 +76,7 @@ internal sealed class InboundConnection(
             greeting = new InboundHello(link, options);
             link.Shared = options.Loop?.Open(socket);
             link.Shared?.UsesPool = true;
+            link.Shared?.IsLink = true;
             FrameConnection? connection;
             using (var deadline = CancellationTokenSource.CreateLinkedTokenSource(_end.Token))
             {

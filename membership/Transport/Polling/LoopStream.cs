@@ -44,6 +44,9 @@ public sealed class LoopStream : Stream
 
     internal long Key { get; }
 
+    /// <summary>False for a local client: polling for that would compete with it for a CPU.</summary>
+    internal bool IsLink { get; set; }
+
     /// <summary>While set, reads go on on the pool: a TLS handshake computes for too long to run on the loop.</summary>
     internal bool UsesPool { get; set; }
 

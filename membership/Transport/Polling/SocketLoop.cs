@@ -9,6 +9,9 @@ namespace Cluster.Transport.Polling;
 /// </summary>
 public sealed class SocketLoop : IDisposable
 {
+    // Enough for a client's release and its next request, between two answers of a peer.
+    private const int RoundsPolledAfterLink = 3;
+
     private readonly EventPoll _poll = new();
     private readonly ConcurrentDictionary<long, LoopStream> _streams = new();
     private readonly Lock _gate = new();
@@ -25,6 +28,7 @@ public sealed class SocketLoop : IDisposable
     private List<Action> _running = [];
     private int _loopThread;
     private int _events;
+    private int _roundsToPoll;
     private long _lastKey;
     private volatile bool _isDisposed;
 
@@ -48,7 +52,7 @@ public sealed class SocketLoop : IDisposable
             TaskScheduler.Default);
     }
 
-    /// <summary>Whether it waits with <see cref="BriefPolling"/>, trading CPU time for latency.</summary>
+    /// <summary>Whether it waits with <see cref="BriefPolling"/> while links are busy, trading CPU time for latency.</summary>
     public bool PollsBriefly { get; init; }
 
     /// <summary>True on the loop's thread, where <see cref="TryDefer"/> is likely to succeed.</summary>
@@ -150,7 +154,7 @@ public sealed class SocketLoop : IDisposable
         while (!_work.TryDequeue(out left) && RunDeferred())
         {
             _events = _unfinished.Count > 0 ? _poll.Wait(0)
-                : PollsBriefly ? _polling.Wait(_poll, static (poll, timeout) => poll.Wait(timeout))
+                : PollsBriefly && _roundsToPoll > 0 ? _polling.Wait(_poll, static (poll, timeout) => poll.Wait(timeout))
                 : _poll.Wait(Timeout.Infinite);
             if (_collectWork is null)
             {
@@ -200,10 +204,12 @@ public sealed class SocketLoop : IDisposable
     {
         _readingThread = Environment.CurrentManagedThreadId;
         int unfinished = _unfinished.Count;
+        _roundsToPoll = Math.Max(_roundsToPoll - 1, 0);
         for (int index = 0; index < _events; index++)
         {
             if (_streams.TryGetValue(_poll.KeyOf(index), out LoopStream? stream))
             {
+                _roundsToPoll = stream.IsLink ? RoundsPolledAfterLink : _roundsToPoll;
                 stream.Arrived(_poll.IsHangUp(index));
             }
         }
