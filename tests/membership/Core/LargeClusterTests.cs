@@ -1,5 +1,4 @@
 using Cluster.Benchmarks.Scale.Virtual;
-using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests;
