@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net.Sockets;
 
 namespace Cluster.Transport.Polling;
@@ -11,6 +12,8 @@ public sealed class SocketLoop : IDisposable
 {
     // Enough for a client's release and its next request, between two answers of a peer.
     private const int RoundsPolledAfterLink = 3;
+
+    private static readonly TimeSpan s_maxWorkInARound = TimeSpan.FromMilliseconds(1);
 
     private readonly EventPoll _poll = new();
     private readonly ConcurrentDictionary<long, LoopStream> _streams = new();
@@ -29,6 +32,7 @@ public sealed class SocketLoop : IDisposable
     private int _loopThread;
     private int _events;
     private int _roundsToPoll;
+    private long _workSince;
     private long _lastKey;
     private volatile bool _isDisposed;
 
@@ -159,6 +163,10 @@ public sealed class SocketLoop : IDisposable
             if (_collectWork is null)
             {
                 WakeReaders();
+                if (_work.Count > 0)
+                {
+                    _ = RunDeferred(); // Answers to peers must not wait for a user's code.
+                }
             }
             else if (_collectWork(_wakeReaders) is { } work)
             {
@@ -171,7 +179,8 @@ public sealed class SocketLoop : IDisposable
             _poll.Dispose();
         }
 
-        while (!_turns.IsWorkBrief && _work.TryDequeue(out IThreadPoolWorkItem? other))
+        bool handsOver = _work.Count > 0 && (!_turns.IsWorkBrief || Stopwatch.GetElapsedTime(_workSince) > s_maxWorkInARound);
+        while (handsOver && _work.TryDequeue(out IThreadPoolWorkItem? other))
         {
             ThreadPool.UnsafeQueueUserWorkItem(other, preferLocal: false);
         }
@@ -220,5 +229,6 @@ public sealed class SocketLoop : IDisposable
         }
 
         _readingThread = 0;
+        _workSince = _work.Count > 1 ? Stopwatch.GetTimestamp() : 0;
     }
 }
