@@ -234,6 +234,9 @@ internal sealed class FenceEngine : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="PathProber.NewlyListed"/>
+    internal FencePath[] NewlyListed() => ClusterPaths.NewlyListed();
+
     /// <summary>The findings of this daemon's file, under the versions by which the state knows its devices.</summary>
     public IEnumerable<PathFinding> FileFindings() => FilePaths.Findings.Select(
         each => each with { Path = each.Path with { DeviceVersion = FileVersionOf(each.Path.Device, each.Path.Target) } });

@@ -16,11 +16,16 @@ internal static class PathReporter
     /// <param name="findings">What this node found.</param>
     /// <param name="identities">What its machine says of itself.</param>
     /// <param name="ofFile">What it found of the devices in its file, which is reported where it follows a plan.</param>
+    /// <param name="listed">
+    /// New targets of devices that list them. They are reported at once and without a verdict: while a probe waits for its budget,
+    /// the level would lack this device, and switching off the other supply alone would count as evidence (S9).
+    /// </param>
     public static PathReport? Missing(
         FencingView view,
         IReadOnlyList<PathFinding> findings,
         IReadOnlyList<string> identities,
-        IEnumerable<PathFinding>? ofFile = null)
+        IEnumerable<PathFinding>? ofFile = null,
+        IEnumerable<FencePath>? listed = null)
     {
         if (!view.IsReplicated || view.Incarnation == 0)
         {
@@ -35,7 +40,9 @@ internal static class PathReporter
         ];
         IEnumerable<PathState> news = view.Plan?.News(found) ?? found.Where(state => !IsKnown(view, state));
         List<PathState> fileNews = view.FilePlan?.News([.. (ofFile ?? []).Select(each => Of(each, view, isOfFile: true))]) ?? [];
-        report.Paths.AddRange(news.Concat(fileNews).Take(MostPaths));
+        IEnumerable<PathState> marks = (view.Plan is null ? [] : listed ?? [])
+            .Select(path => new PathState { Device = path.Device, DeviceVersion = path.DeviceVersion, Target = path.Target });
+        report.Paths.AddRange(marks.Concat(news).Concat(fileNews).Take(MostPaths));
         bool told = view.FindTarget(view.Self)?.Node.Identities.SequenceEqual(identities, StringComparer.Ordinal) != false;
         if (!told && identities.Count > 0)
         {

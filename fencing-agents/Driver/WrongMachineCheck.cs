@@ -42,7 +42,8 @@ internal sealed class WrongMachineCheck(PathProber paths, Func<string, string, K
     private async Task<PathFinding?> LookAsync(FenceAttempt attempt, string device, CancellationToken limit)
     {
         PathFinding? known = paths.FindingOf(device, attempt.Target);
-        if (known?.Probe.Failure != FenceFailure.WrongTarget && reportedWrong(device, attempt.Target) is { } report)
+        if (known is not ({ IsSound: true, Probe.Identity: ProbeVerdict.Good } or { Probe.Failure: FenceFailure.WrongTarget })
+            && reportedWrong(device, attempt.Target) is { } report)
         {
             FenceProbe probe = ProbeRun.Failed(FenceFailure.WrongTarget, report.Detail);
             known = new PathFinding(new(device, report.DeviceVersion, attempt.Target), probe, IsSound: false, default, default);

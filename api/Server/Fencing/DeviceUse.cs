@@ -14,9 +14,10 @@ internal sealed class DeviceUse(FencingView view, FenceEngine engine)
         .SelectMany(target => target.Paths.Where(path => !path.Sound), (target, path) => (path.Device, target.Node.Name))
         .ToLookup(each => each.Device, each => each.Name);
 
-    private readonly ILookup<string, string> _fileFailures = engine.FilePaths.Findings
-        .Where(finding => !finding.IsSound)
-        .ToLookup(finding => finding.Path.Device, finding => finding.Path.Target);
+    private readonly ILookup<string, string> _fileFailures = view.Targets
+        .SelectMany(target => DeviceDocuments.FilePaths(engine, target.Node.Name, view.Self))
+        .Where(path => !path.Sound)
+        .ToLookup(path => path.Device, path => path.Node);
 
     /// <summary>The nodes whose levels have this device of the cluster.</summary>
     public string[] NodesOf(string device) => [.. _nodes[device].Distinct()];

@@ -82,7 +82,8 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
 
     private async Task ReportAsync(FencingView view, CancellationToken cancellation)
     {
-        if (PathReporter.Missing(view, engine.ClusterPaths.Findings, identities, engine.FileFindings()) is not { } report)
+        if (PathReporter.Missing(view, engine.ClusterPaths.Findings, identities, engine.FileFindings(), engine.NewlyListed())
+            is not { } report)
         {
             return;
         }

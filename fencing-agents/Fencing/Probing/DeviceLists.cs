@@ -3,9 +3,32 @@ namespace Cluster.Fencing;
 /// <summary>Fetches and keeps the devices' lists of their targets. Safe for concurrent calls.</summary>
 internal sealed class DeviceLists(FenceDeviceSet devices, ProberOptions options, TimeProvider time, Action<string> charge)
 {
+    private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(20);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (ulong Version, FenceTargetList List, long At)> _lists = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (ulong Version, Task Task)> _fetches = new(StringComparer.Ordinal);
+    private bool _hasNews;
+
+    /// <summary>Whether a list has been fetched since the last call.</summary>
+    public bool TakeNews() => Interlocked.Exchange(ref _hasNews, false);
+
+    /// <summary>Waits for a device's answer, also while an action keeps the device busy, but no longer than the limit.</summary>
+    public async Task AwaitAsync(FenceDevice device, TimeSpan limit, CancellationToken cancellation)
+    {
+        var began = time.GetTimestamp();
+        while (limit - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero)
+        {
+            await EnsureAsync(device).WaitAsync(left, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+            if (devices.Configured(device.Name) is not { Trouble: null, Listed: null })
+            {
+                return;
+            }
+
+            await Task.Delay(s_retryPause, time, cancellation).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>The list of a device in its present version; null if it was not asked, or not within a time.</summary>
     public FenceTargetList? Of(FenceDevice device, TimeSpan? within = null)
@@ -20,7 +43,7 @@ internal sealed class DeviceLists(FenceDeviceSet devices, ProberOptions options,
     }
 
     /// <summary>Fetches a list unless there is a good and recent one. Callers that come together share one request.</summary>
-    public Task EnsureAsync(FenceDevice device)
+    private Task EnsureAsync(FenceDevice device)
     {
         lock (_lock)
         {
@@ -83,6 +106,7 @@ internal sealed class DeviceLists(FenceDeviceSet devices, ProberOptions options,
                 {
                     present.Listed = kept;
                     _lists[device] = (configured.Device.Version, kept, time.GetTimestamp());
+                    _hasNews = true;
                 }
             }
         }

@@ -139,6 +139,23 @@ public sealed class PathProber
         }
     }
 
+    /// <summary>The nodes that devices have listed to this daemon, but that the cluster does not know as their targets.</summary>
+    internal FencePath[] NewlyListed()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from device in _devices.Devices
+                   let covered = _shares?.GetValueOrDefault(device.Name)?.ListsExcept
+                   let list = covered is null ? null : _lists.Of(device)
+                   where list is not null
+                   from target in ListedTargets.Of(list, _nodes).Keys.Except(covered)
+                   select new FencePath(device.Name, device.Version, target),
+            ];
+        }
+    }
+
     /// <summary>Whether a reading of a path may wait for others, to be published with them.</summary>
     internal bool IsBatched(FencePath path) =>
         _shares?.GetValueOrDefault(path.Device) is { IsBatched: true } share && share.Ranks.ContainsKey(path.Target);
@@ -153,9 +170,7 @@ public sealed class PathProber
             return null;
         }
 
-        await _lists.EnsureAsync(device).WaitAsync(limit, _time, cancellation)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellation.ThrowIfCancellationRequested();
+        await _lists.AwaitAsync(device, limit, cancellation).ConfigureAwait(false);
         return _devices.Configured(name) switch
         {
             { Trouble: not null } or { Listed.Failure: FenceFailure.None } => null,
@@ -277,7 +292,7 @@ public sealed class PathProber
                 && await _lists.FetchAsync(device.Name, waits: false, cancellation).ConfigureAwait(false) is not null;
         }
 
-        return asked;
+        return (_lists.TakeNews() && _shares is not null) || asked;
     }
 
     private TimeSpan Now => TimeSpan.FromSeconds((double)_time.GetTimestamp() / _time.TimestampFrequency);

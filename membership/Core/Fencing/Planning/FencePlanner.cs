@@ -100,7 +100,7 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
             TimeSpan.FromMilliseconds(leastMs),
             TimeSpan.FromMilliseconds(mostMs),
             state.Topology.DeadlineOf(level, action, target, settings),
-            executor is null ? null : state.CanCarryOut(executor, level, target.Id));
+            executor is null || level.Devices.Count == 0 ? null : state.CanCarryOut(executor, level, target.Id));
     }
 
     private NodeRecord? Executor(NodeRecord target, FenceKind kind, FenceLevel level, int levelCount, int fruitless, NodeId leads)

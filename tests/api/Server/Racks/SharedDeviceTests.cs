@@ -61,6 +61,21 @@ public sealed class SharedDeviceTests : IAsyncDisposable
     }
 
     [Fact]
+    [Sample]
+    public async Task A_device_that_lists_its_targets_enters_all_their_levels_at_once()
+    {
+        await StartAsync(isListed: true);
+        await AddAsync(concurrency: 1, isListed: true);
+        int covered = 0;
+
+        await _rack.UntilAsync(
+            state => (covered = Math.Max(covered, state.Nodes.Count(node => state.Topology.LevelsOf(node).Count > 0))) > 0,
+            "the first level");
+
+        Assert.Equal(9, covered);
+    }
+
+    [Fact]
     public async Task Other_members_take_over_from_probers_that_are_cut_off()
     {
         await StartAsync();
