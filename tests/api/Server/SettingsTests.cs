@@ -151,6 +151,7 @@ public sealed class SettingsTests
         Assert.Equal(32, SettingsKeys.Flatten(all).Count);
         Assert.Empty(SettingsKeys.Differences(all, SettingsMap.Given(SettingsMap.Form(all, s_nodes), s_nodes)));
         ClusterSettings values = ClusterSettings.From(new SettingsChangeFixture().Sound);
+        values = values with { Fencing = values.Fencing with { WindowMax = 10 } }; // A limit that is written no longer grows.
         Assert.Equal(values, ClusterSettings.From(SettingsMap.Form(SettingsMap.Values(values, "lan", s_nodes), s_nodes)));
     }
 
