@@ -18,6 +18,8 @@ internal static class LinkSocket
     private const int TcpQuickAck = 12;
     private const int TcpUserTimeout = 18;
 
+    private const int KeepAliveSeconds = 5;
+
     // The shortest keepalive time that Linux has, and room for its timer's slack and a delayed acknowledgement.
     private const int ProbeAfterSeconds = 1;
     private const int ProbeSlackMs = 250;
@@ -64,12 +66,14 @@ internal static class LinkSocket
 
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 5);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 5);
         if (OperatingSystem.IsLinux())
         {
-            int timeoutMs = (int)options.WriteTimeout.TotalMilliseconds;
+            // Linux counts the idle time too, and then ignores the number of probes (tcp_keepalive_timer). Without the sum, one
+            // lost probe would end a connection, and probes that cross each other get lost on a healthy network.
+            int timeoutMs = (KeepAliveSeconds * 1000) + (int)options.WriteTimeout.TotalMilliseconds;
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, BitConverter.GetBytes(timeoutMs));
         }
     }

@@ -247,7 +247,7 @@ public sealed class MisbehaviourTests
         LinkSocket.Configure(socket, Ends.Dialer with { WriteTimeout = TimeSpan.FromSeconds(3) });
         byte[] value = new byte[4];
         socket.GetRawSocketOption(6, 18, value); // IPPROTO_TCP, TCP_USER_TIMEOUT
-        Assert.Equal(3000, BitConverter.ToInt32(value));
+        Assert.Equal(8000, BitConverter.ToInt32(value));
         Assert.NotEqual(0, (int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive)!);
         Assert.Equal(5, (int)socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)!);
     }

@@ -32,6 +32,25 @@ public sealed class RedialTests
     }
 
     [Fact]
+    [Tier(Tier.Default)]
+    public async Task An_idle_connection_outlasts_lost_keepalive_probes()
+    {
+        var receiver = new Receiver();
+        await using var listener = LinkListener.Start(Ends.Listener, Ends.AnyPort, receiver);
+        await using var relay = new Relay(listener.EndPoint);
+        await using var link = new OutboundLink(Ends.Dialer, 2, relay.EndPoint);
+        await ArrivesAsync(link, receiver, "before");
+        await Eventually.Holds(() => link.Unacknowledged(LinkPriority.Bulk) is null, "the connection to be idle");
+
+        relay.DropPackets();
+        await Task.Delay(TimeSpan.FromSeconds(7), TestContext.Current.CancellationToken);
+        relay.CarryAgain();
+
+        Assert.Null(link.StatusOf(LinkPriority.Bulk).LastError);
+        await ArrivesAsync(link, receiver, "after");
+    }
+
+    [Fact]
     public async Task Addresses_that_are_silent_or_refuse_do_not_hide_the_next_one()
     {
         await using var silent = new Relay(Ends.OwnPort());

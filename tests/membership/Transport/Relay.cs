@@ -59,6 +59,15 @@ internal sealed class Relay : IAsyncDisposable
     /// <summary>Lets new connections through again. The old ones stay silent, as in an endless back-off.</summary>
     public void AcceptAgain() => _listening.SetRawSocketOption(SolSocket, DetachFilter, new byte[sizeof(int)]);
 
+    /// <summary>Lets the packets of the old connections through again.</summary>
+    public void CarryAgain()
+    {
+        lock (_gate)
+        {
+            _pairs.ForEach(pair => pair.Dialer.SetRawSocketOption(SolSocket, DetachFilter, new byte[sizeof(int)]));
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
