@@ -68,8 +68,7 @@ internal sealed class PeerLinkNews(NodeId self, ILogger logger)
     /// <summary>One line for each change, not for each attempt.</summary>
     private void Tell(PeerLink? peer, PeerPath path, LinkStatus status)
     {
-        string? news = status.IsConnected ? "connected" : status.LastError;
-        if (!path.IsNews(status.Priority, news))
+        if (!path.IsNews(status))
         {
             return;
         }

@@ -10,8 +10,10 @@ internal sealed class PeerPath : IAsyncDisposable
     /// </summary>
     private const int MaxQueuedWhileDown = 32;
 
+    private const int MaxFailuresRemembered = 4;
+
     private readonly bool[] _queued = new bool[3];
-    private readonly string?[] _told = new string?[3];
+    private readonly string?[][] _told = [[], [], []];
     private readonly long[] _missingSinceMs = [long.MaxValue, long.MaxValue, long.MaxValue];
     private volatile bool _connected;
     private int _queuedWhileDown;
@@ -113,8 +115,22 @@ internal sealed class PeerPath : IAsyncDisposable
         return silent ? PathHealth.Silent : PathHealth.Good;
     }
 
-    /// <summary>Whether this is news about a connection, and not what was told already.</summary>
-    public bool IsNews(LinkPriority priority, string? news) => Interlocked.Exchange(ref _told[(int)priority], news) != news;
+    /// <summary>
+    /// Whether this is news about a connection. The attempts to reach a dead machine fail by turns with a timeout and for lack of
+    /// a route, so each reason is news once in an outage. Called by that connection's own loop.
+    /// </summary>
+    public bool IsNews(LinkStatus status)
+    {
+        ref string?[] told = ref _told[(int)status.Priority];
+        string? failure = status.IsConnected ? null : status.LastError;
+        if (told.Contains(failure))
+        {
+            return false;
+        }
+
+        told = failure is null ? [null] : [.. told.OfType<string>().TakeLast(MaxFailuresRemembered - 1), failure];
+        return true;
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Link.DisposeAsync();
