@@ -7,7 +7,7 @@ namespace Cluster.Transport;
 /// Makes connections to one endpoint. The kernel repeats a lost SYN only after a second, so further attempts run beside the
 /// first: one to each address of a name, and while the dialer is eager a new one every <see cref="Interval"/>.
 /// </summary>
-internal sealed class Dialer(EndPoint endPoint, NameCache names)
+internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? restraint = null)
 {
     /// <summary>Between attempts, and so about how long it takes to notice that a network is back.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -16,6 +16,9 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names)
 
     // Bounds the packets and descriptors of a process that has lost hundreds of peers at once.
     private const int MaxEagerDials = 128;
+
+    // The leader of a large cluster needs its CPU most when a rack has failed.
+    private const int MaxEagerDialsUnderRestraint = 8;
 
     private static int s_eagerDials;
 
@@ -47,7 +50,8 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names)
         int eager = IsEager ? 1 : 0;
         try
         {
-            bool repeats = Interlocked.Add(ref s_eagerDials, eager) <= MaxEagerDials && eager > 0;
+            int most = restraint is { Applies: true } ? MaxEagerDialsUnderRestraint : MaxEagerDials;
+            bool repeats = Interlocked.Add(ref s_eagerDials, eager) <= most && eager > 0;
             return await RaceAsync(attempts, repeats, deadline).ConfigureAwait(false);
         }
         finally
@@ -68,6 +72,8 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names)
             deadline.ThrowIfCancellationRequested();
             if (due.IsCompleted || attempts.Count == 0)
             {
+                Task? restrained = null;
+
                 // Read each time: a lookup may have ended meanwhile.
                 if (Array.Find(Targets(), tried.Add) is { } untried)
                 {
@@ -76,6 +82,10 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names)
                 else if (attempts.Count == 0)
                 {
                     throw failure ?? new SocketException((int)SocketError.HostNotFound);
+                }
+                else if (restraint is { Holds: true })
+                {
+                    restrained = restraint.PauseAsync(failedAttempts: 1, deadline);
                 }
                 else if (repeats)
                 {
@@ -86,7 +96,7 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names)
                     attempts.Add(repeated = new Attempt(target, deadline));
                 }
 
-                due = Task.Delay(Interval, deadline);
+                due = restrained ?? Task.Delay(Interval, deadline);
             }
 
             await Task.WhenAny([due, .. attempts.Select(attempt => attempt.Failure)]).ConfigureAwait(false);

@@ -53,6 +53,9 @@ public sealed record LinkOptions
     /// <summary>The longest pause between attempts. For a minute after a loss, the network is tried every 100 ms.</summary>
     public TimeSpan MaxBackoff { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>On a link: slows its attempts beyond <see cref="MaxBackoff"/>. All links to one peer share it.</summary>
+    public DialRestraint? Restraint { get; init; }
+
     /// <summary>The most connections of a listener whose hello is still to come; more are closed at once.</summary>
     public int MaxPendingHellos { get; init; } = 256;
 

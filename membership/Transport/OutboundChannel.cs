@@ -181,6 +181,10 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 Volatile.Write(ref _lastError, Explain(e));
                 Volatile.Write(ref _failure, LinkFailure.Of(e));
                 Report();
+                if (_replacement is null && _options.Restraint is { } restraint)
+                {
+                    await restraint.PauseAsync(failures - 1, disposal).ConfigureAwait(false);
+                }
             }
 
             await Task.Delay(pause, disposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -61,6 +61,9 @@ internal sealed partial class Daemon
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
         runtime.AnswerDaemons(Locks.OrphanWatch.Topic, (_, cancellation) => cluster.Orphans.AnswerAsync(cancellation));
         Task workload = Kubernetes.WorkloadService.RunAsync(_configuration, runtime, cluster, log, following.Token);
+
+        // The first socket error makes the runtime index all method names, which would cost every node 30 ms when a voter dies.
+        _ = Environment.StackTrace;
         Task heap = HeapKeeper.RunAsync(following.Token);
         Task shutdown = ShutdownWatch.RunAsync(runtime, leaving.Ask, log, following.Token);
         Task differences = Settings.FileSettingsWarning.RunAsync(_configuration, runtime, log, following.Token);

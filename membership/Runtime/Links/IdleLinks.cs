@@ -10,9 +10,12 @@ internal sealed class IdleLinks(PeerTable table, int maxMeshNodes, TimeSpan idle
 {
     private MonotonicTime _sweepAt = MonotonicTime.DistantPast;
 
+    /// <summary>From any thread.</summary>
+    public bool IsLargeCluster => table.All.Length >= maxMeshNodes;
+
     public void Sweep(Predicate<NodeId> isNeeded, MonotonicTime now)
     {
-        if (now < _sweepAt || table.All.Length < maxMeshNodes)
+        if (now < _sweepAt || !IsLargeCluster)
         {
             return;
         }

@@ -67,6 +67,9 @@ internal sealed class PeerLink
     /// <summary>How long a path may be silent before traffic leaves it.</summary>
     public required TimeSpan Patience { get; set; }
 
+    /// <summary>Paces the attempts of all its paths.</summary>
+    public required DialRestraint Restraint { get; init; }
+
     /// <summary>Told when traffic moves from one path to another.</summary>
     public Action<PeerLink, PeerPath, PeerPath>? Moved { get; init; }
 
@@ -136,6 +139,7 @@ internal sealed class PeerLink
     public void NoteUse()
     {
         Volatile.Write(ref _isUsed, true);
+        Restraint.NoteMessage();
         if (!_isOpen)
         {
             // The current path may have failed while the link was closed, and only a connected one can replace it.

@@ -268,6 +268,8 @@ internal sealed class PeerLinks : IAsyncDisposable
     {
         if (_table.TryFind(message.To.Value, out PeerLink? peer))
         {
+            // Only a leader or a candidate sends these to a silent node, so each such node has few that dial it eagerly.
+            peer.Restraint.Lift();
             OutgoingFrame frame = RaftFrame.TryMake(message) as OutgoingFrame ?? new EncodedFrame(PeerCodec.Encode(message));
             Queue(peer, frame, PeerCodec.IsPulse(message) ? Way.Pulse : PeerCodec.IsUrgent(message) ? Way.Urgent : Way.Bulk);
         }
@@ -376,11 +378,13 @@ internal sealed class PeerLinks : IAsyncDisposable
 
     private PeerLink Make(NodePeer node, bool isProvisional)
     {
+        LinkOptions options = _options with { Restraint = new DialRestraint(() => Idle.IsLargeCluster) };
         PeerLink? made = null;
         made = new PeerLink(
-            node, isProvisional, _pulse.Peer(node.Id.Value), (number, address) => new PeerPath(_options, node.Id.Value, number, address, (path, status) => _news.Changed(made, path, status)))
+            node, isProvisional, _pulse.Peer(node.Id.Value), (number, address) => new PeerPath(options, node.Id.Value, number, address, (path, status) => _news.Changed(made, path, status)))
         {
             Patience = Patience,
+            Restraint = options.Restraint,
             Moved = (peer, from, to) => RuntimeLog.PathMoved(_logger, peer.Node.Name, from.Address.ToString(), to.Address.ToString()),
         };
         return made;

@@ -49,6 +49,7 @@ internal sealed partial class PeerReceiver(
 
         // Twenty-five heartbeats: longer than an election, during which nodes have little to say to each other.
         sender.Contact.Heard(Environment.TickCount64, 10 * sender.Patience);
+        sender.Restraint.Lift();
         try
         {
             Deliver(sender, peer, body, byPulse);

@@ -30,7 +30,7 @@ internal sealed class EffectCarrier(
 {
     private static readonly TimeSpan s_waitsPause = TimeSpan.FromSeconds(5);
 
-    private readonly VoterLinks _voters = new(links.Self, links.KeepConnected);
+    private readonly VoterLinks _voters = new(links.Self, links.KeepConnected, () => links.Idle.IsLargeCluster);
     private Predicate<NodeId>? _isLinkNeeded;
     private LogIndex _overdueAsOf;
     private NodeRuntimeStatus _status = new(default, Incarnation.None, MonotonicTime.DistantPast, false, 0, 0, FeatureLevels.First);
@@ -188,7 +188,7 @@ internal sealed class EffectCarrier(
             links.Update([.. node.State.Nodes.Select(PeerOf)]);
         }
 
-        _voters.Observe(node, effects);
+        _voters.Observe(node, effects, now);
         links.Idle.Sweep(_isLinkNeeded ??= _voters.Needs, now);
         PublishLease(node, now, effects.IncarnationEnded, effects.StaysEnded);
         PublishStatus(node, now, effects.Events.Count > 0 || effects.Restored is not null);

@@ -9,6 +9,32 @@ namespace Cluster.Runtime.Tests.Links;
 public sealed class VoterLinksTests
 {
     [Theory]
+    [InlineData(4u, true, 0, 7)]
+    [InlineData(4u, false, 96, 96)]
+    [InlineData(50u, true, 0, 0)]
+    [InlineData(50u, false, 1, 1)]
+    public void A_new_voter_of_a_large_cluster_is_linked_with_one_node_after_another(
+        uint self, bool isLarge, int atOnce, int inASecond)
+    {
+        NodeId[] up = [.. Enumerable.Range(1, 100).Select(id => new NodeId((uint)id))];
+        HashSet<NodeId> linked = [];
+        VoterLinks links = new(new NodeId(self), peer => linked.Add(peer), () => isLarge);
+        MonotonicTime start = default;
+        links.Follow(up, new ClusterConfiguration(up[..3]), start);
+        Assert.Equal(3, linked.Count);
+
+        // The joint configuration, and then the final one.
+        links.Follow(up, new ClusterConfiguration(up[..4]), start);
+        links.Follow(up, new ClusterConfiguration(up[..4]), start);
+
+        Assert.Equal(3 + atOnce, linked.Count);
+        links.ConnectDue(start + TimeSpan.FromSeconds(1));
+        Assert.Equal(3 + inASecond, linked.Count);
+        links.ConnectDue(start + TimeSpan.FromSeconds(10));
+        Assert.Equal(self == 4 ? 99 : 4, linked.Count);
+    }
+
+    [Theory]
     [InlineData(1, 3)]
     [InlineData(5, 5)]
     public void Links_go_both_ways_and_grow_as_voters_times_nodes(int voters, int hubs)
