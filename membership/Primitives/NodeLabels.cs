@@ -5,4 +5,7 @@ public static class NodeLabels
 {
     /// <summary>The node's Kubernetes Node is unschedulable, so the worker may be retired next. Any value counts.</summary>
     public const string Cordoned = "kubernetes-cordoned";
+
+    /// <summary>Nodes with the same value can fail together, as a rack does. The votes are spread over the values.</summary>
+    public const string FailureDomain = "failure-domain";
 }

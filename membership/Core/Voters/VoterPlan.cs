@@ -48,7 +48,8 @@ internal sealed record VoterPlan(
         ?? Absences()
         ?? Arrivals()
         ?? Excess()
-        ?? Weights();
+        ?? Weights()
+        ?? Spread();
 
     /// <summary>Listed nodes that take no part come in; learners that are not listed any more go.</summary>
     private ConfigurationChange? Learners()
@@ -235,17 +236,35 @@ internal sealed record VoterPlan(
         bool Stays(NodeId voter) => State.FindNode(voter) is { State: not (NodeLifeState.Fenced or NodeLifeState.Left) };
     }
 
+    /// <summary>Nothing depends on this change, so it waits until every voter is a member and answers.</summary>
+    private ConfigurationChange? Spread()
+    {
+        if (!CanSwap || InForce.Learners.Length == 0)
+        {
+            return null;
+        }
+
+        NodeRecord[] voters =
+        [
+            .. InForce.Voters.Select(voter => State.FindNode(voter)).OfType<NodeRecord>()
+                .Where(voter => voter.State == NodeLifeState.Up && Answers(voter.Id)),
+        ];
+        IEnumerable<NodeRecord> learners = State.Nodes.Where(node => !node.IsMaintained && CouldVote(node));
+        return voters.Length == InForce.Voters.Length && VoterSpread.Next(voters, learners, Self) is var (going, coming)
+            ? new ConfigurationChange(ConfigurationStep.Demote(going.Id), Promotion(coming))
+            : null;
+    }
+
+    private bool CouldVote(NodeRecord node) => node is { State: NodeLifeState.Up, IsDraining: false }
+        && InForce.IsLearner(node.Id) && Answers(node.Id) && IsCaughtUp(node.Id);
+
     /// <summary>The learner that is to vote next, if any is there.</summary>
     private NodeRecord? Candidate()
     {
         NodeRecord? best = null;
         foreach (NodeRecord node in State.Nodes)
         {
-            if (node is { State: NodeLifeState.Up, IsDraining: false }
-                && InForce.IsLearner(node.Id)
-                && Answers(node.Id)
-                && IsCaughtUp(node.Id)
-                && (best is null || ComesBefore(node, best)))
+            if (CouldVote(node) && (best is null || ComesBefore(node, best)))
             {
                 best = node;
             }

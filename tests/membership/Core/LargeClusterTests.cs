@@ -87,6 +87,37 @@ public sealed class LargeClusterTests
     }
 
     [Theory]
+    [InlineData(9u)]
+    [InlineData(45u)]
+    public void Votes_spread_over_the_failure_domains_so_that_the_rack_of_the_initial_members_can_fail(uint size)
+    {
+        (VirtualWorld world, VirtualCluster cluster) = Start(size);
+        cluster.AddBmcs([.. world.Machines.Keys]);
+        string RackOf(uint node) => $"r{(node - 1) * 3 / size}";
+
+        cluster.Commit(world.Machines.Keys.Select(id => new Command
+        {
+            NodeConfigure = new()
+            {
+                Node = id,
+                Who = "test",
+                SetLabels = true,
+                Labels = { new Label { Key = NodeLabels.FailureDomain, Value = RackOf(id) } },
+            },
+        }));
+        world.Run(4 * s_second);
+        object settled = cluster.State.Configuration;
+        world.Run(2 * s_second);
+
+        Assert.Same(settled, cluster.State.Configuration);
+        Assert.Equal([2, 2, 3], cluster.State.Voters.CountBy(voter => RackOf(voter.Value)).Select(rack => rack.Value).Order());
+        Array.ForEach([.. world.Machines.Keys.Where(id => RackOf(id) == "r0")], world.PowerOff);
+        world.RunUntil(
+            "the rack is fenced", () => cluster.State.Nodes.Count(node => node.State == NodeLifeState.Fenced) == size / 3, 5);
+        Assert.Empty(cluster.FalseDowns);
+    }
+
+    [Theory]
     [InlineData(20u, 0u, 10)]
     [InlineData(50u, 0u, 20)]
     [InlineData(50u, 10u, 10)]

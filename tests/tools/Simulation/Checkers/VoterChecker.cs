@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -8,6 +9,7 @@ namespace Cluster.Simulation.Checkers;
 /// <summary>
 /// Last man standing takes the vote from nobody who was not proven stopped, or left: a voter whose life is up, or down and not fenced, keeps its vote
 /// unless more vote than are wanted, or it asks to be brought in with an empty log.
+/// With failure domains, it may also pass to a learner.
 /// </summary>
 internal sealed class VoterChecker(World world) : Checker(world)
 {
@@ -20,6 +22,7 @@ internal sealed class VoterChecker(World world) : Checker(world)
     private SortedSet<uint> _voters = [.. world.Plan.Voters.Select(voter => voter.Value)];
     private uint _wanted = (uint)world.Plan.Quorum.VotersWanted;
     private bool _wasWantedLess;
+    private bool _hasHadDomains;
 
     public override string Rule => "last man standing";
 
@@ -58,6 +61,7 @@ internal sealed class VoterChecker(World world) : Checker(world)
             return;
         }
 
+        _hasHadDomains |= at.Core.State.Nodes.Any(node => node.Labels.ContainsKey(NodeLabels.FailureDomain));
         switch (clusterEvent.KindCase)
         {
             case ClusterEvent.KindOneofCase.NodeUp:
@@ -89,7 +93,8 @@ internal sealed class VoterChecker(World world) : Checker(world)
 
         // One of two goes on alone in a configuration of its own: another checker's matter.
         bool isAlone = World.Plan.Quorum.TwoNode && _voters.Count == 2 && voters.Count == 1 && changed.Outgoing.Count == 0;
-        if (!isAlone && !_wasWantedLess && _voters.Count <= _wanted)
+        bool isExchange = _hasHadDomains && voters.Count == _voters.Count;
+        if (!isAlone && !isExchange && !_wasWantedLess && _voters.Count <= _wanted)
         {
             foreach (uint voter in _voters)
             {

@@ -21,6 +21,9 @@ internal sealed class NodeChange : MembershipFault
             case 0 or 1:
                 change.Votes = random.Pick<uint>([1, 1, 2, 3]);
                 break;
+            case 2 when world.Members.Count() > world.Plan.Quorum.VotersWanted && !world.Plan.Quorum.TwoNode:
+                LabelDomains(world, random);
+                return;
             case 2:
                 change.SetLabels = true;
                 change.Labels.Add(new Label { Key = "rack", Value = $"r{random.Below(4)}" });
@@ -37,5 +40,16 @@ internal sealed class NodeChange : MembershipFault
         world.Fleet.Ask(
             new Command { RequiredLevel = FeatureLevels.Membership, NodeConfigure = change },
             outcome => world.Trace.Line(machine.Number, $"changing it to {change}: {outcome.Code} {outcome.Detail}"));
+    }
+
+    // The leader then moves votes to learners, amid the other faults.
+    private static void LabelDomains(World world, RandomStream random)
+    {
+        foreach (Machine machine in world.Members)
+        {
+            Label domain = new() { Key = NodeLabels.FailureDomain, Value = $"r{random.Below(3)}" };
+            NodeConfigure change = new() { Node = machine.Id.Value, Who = "operator", SetLabels = true, Labels = { domain } };
+            world.Fleet.Ask(new Command { RequiredLevel = FeatureLevels.Membership, NodeConfigure = change }, static _ => { });
+        }
     }
 }
