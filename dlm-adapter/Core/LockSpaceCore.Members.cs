@@ -28,7 +28,7 @@ public sealed partial class LockSpaceCore
         Enter(now);
         if (_view.Loads.Own.Add(percent, _view.Now))
         {
-            _channel.SendToPeers(_view.Introduction);
+            _heartbeats.AnnounceLoad();
         }
     }
 }

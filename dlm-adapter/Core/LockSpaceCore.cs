@@ -30,6 +30,7 @@ public sealed partial class LockSpaceCore
     private readonly DeadlockSearch _search;
     private readonly LockSpaceRecovery _recovery;
     private readonly LockMessageRouter _router;
+    private readonly Heartbeats _heartbeats;
     private readonly PeerWatch _watch;
 
     /// <summary>Makes a member that waits for its first start.</summary>
@@ -81,10 +82,10 @@ public sealed partial class LockSpaceCore
         var unfenced = new UnfencedLocks(_view, _table, _directory, _testimonies);
         _recovery = new LockSpaceRecovery(
             _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, unfenced);
-        var heartbeats = new Heartbeats(_view, _channel);
+        _heartbeats = new Heartbeats(_view, _channel);
         _router = new LockMessageRouter(
-            _view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations, heartbeats);
-        _watch = new PeerWatch(_view, _channel, _recovery, heartbeats);
+            _view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations, _heartbeats);
+        _watch = new PeerWatch(_view, _channel, _recovery, _heartbeats);
         _responder = new InquiryResponder(_view, _table, locks);
         _router.Inquirer = _inquirer = new Inquirer(_view, _channel, _responder);
         Uses = new UseExchange(_view, _channel, locks);

@@ -77,6 +77,27 @@ public enum LockSpaceMutations
     /// <summary>Send no heartbeat on an idle link (L4).</summary>
     NoHeartbeats = 1 << 21,
 
-    /// <summary>Test only the links to the neighbours, though another member misses an answer (L4).</summary>
+    /// <summary>Report a phase to the coordinator before the other members have what was sent to them (S8).</summary>
+    ReportBeforeDelivery = 1 << 22,
+
+    /// <summary>Report a phase to the coordinator while messages of earlier generations are under way.</summary>
+    LeaveEarlierMessagesBehind = 1 << 23,
+
+    /// <summary>As coordinator, report the most common history for every master.</summary>
+    OmitExceptions = 1 << 24,
+
+    /// <summary>As coordinator, do not relay the unsettled trees (S8).</summary>
+    RelayNoUnsettled = 1 << 25,
+
+    /// <summary>As coordinator, do not relay the testimonies.</summary>
+    RelayNoTestimonies = 1 << 26,
+
+    /// <summary>Use a coordinator beside a member that expects reports from all.</summary>
+    IgnoreMeshLimits = 1 << 27,
+
+    /// <summary>Test only the links to the monitors, though none of them answers (L4).</summary>
+    WaitForMonitors = 1 << 28,
+
+    /// <summary>Test only the links to the monitors, though another member misses an answer (L4).</summary>
     IgnoreLinkAlarm = 1 << 29,
 }

@@ -24,8 +24,8 @@ public sealed record LockSpaceOptions
     public Abilities Abilities { get; init; } = Abilities.All;
 
     /// <summary>
-    /// With up to so many members, every idle link gets heartbeats. With more, only those between neighbours do until an answer
-    /// is missing. All members need the same value, or <see cref="int.MaxValue"/>, which has all of them test all links.
+    /// With up to so many members, heartbeats and recoveries use all links. With more, they pass through a few members. The
+    /// greatest value among the members counts.
     /// </summary>
     public int MaxMeshMembers { get; init; } = 32;
 
@@ -115,6 +115,11 @@ public sealed record LockSpaceOptions
         if (options.MaxUnacknowledged < 1)
         {
             throw new ArgumentException($"MaxUnacknowledged is {options.MaxUnacknowledged}, but it must be at least 1", nameof(options));
+        }
+
+        if (options.MaxMeshMembers < 1)
+        {
+            throw new ArgumentException($"MaxMeshMembers is {options.MaxMeshMembers}, but it must be at least 1", nameof(options));
         }
 
         if (options.Weight is < 0 or > MaxWeight)

@@ -25,6 +25,8 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
 
     public MemberLoads Loads => field ??= new MemberLoads(this);
 
+    public MeshLimit MeshLimit => field ??= new MeshLimit(this);
+
     /// <summary>The generation's policy, directory or lowest slot; see <see cref="PolicySwitch"/>.</summary>
     public MasteringPolicy Policy { get; set; } =
         options.Policy == MasteringPolicy.Directory ? MasteringPolicy.Directory : MasteringPolicy.LowestSlot;
@@ -36,11 +38,8 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     {
         Abilities = Abilities.Own,
         IsBusy = Loads.Own.IsBusy,
-        Alarm = RelaysAlarms ? LinkAlarm.None : LinkAlarm.Unsupported,
+        MaxMeshMembers = MeshLimit.Own,
     };
-
-    /// <summary>False for a member that acts as an earlier release, or never uses the ring of <see cref="Heartbeats"/>.</summary>
-    public bool RelaysAlarms => Options is { Abilities: Mastering.Abilities.All, MaxMeshMembers: < int.MaxValue };
 
     /// <summary>The time of the current input. It never goes back.</summary>
     public MonotonicTime Now { get; private set; } = MonotonicTime.DistantPast;
@@ -138,6 +137,7 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
         Server = Members[0].Id;
         State = LockSpaceState.Recovering;
         Abilities.BeginGeneration();
+        MeshLimit.BeginGeneration();
         Loads.BeginGeneration();
     }
 

@@ -26,6 +26,9 @@ internal static class Rendezvous
         return best;
     }
 
+    /// <summary>Orders members in a way that is unrelated to the order of joining.</summary>
+    public static ulong RankOf(MemberId member) => Fit(0, member.Value);
+
     private static ulong Fit(ulong name, ulong seed)
     {
         ulong mixed = name ^ seed;

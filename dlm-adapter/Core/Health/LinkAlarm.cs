@@ -1,17 +1,13 @@
+using Cluster.Membership;
+
 namespace Cluster.Locks.Mastering;
 
-/// <summary>What an introduction asks of its receiver's <see cref="Heartbeats"/>. The numbers are part of the protocol.</summary>
-internal enum LinkAlarm
+/// <summary>Passes between a member and a monitor of <see cref="Heartbeats"/>, and holds until the sender's next.</summary>
+/// <param name="Silent">The members whose acknowledgement the sender misses, in the order of joining.</param>
+/// <param name="ToTest">From a monitor: the members to which the receiver is to test its links.</param>
+internal sealed record LinkAlarm(MemberId[] Silent, MemberId[] ToTest)
 {
-    /// <summary>The sender always tests all its links and passes no alarm on, so the receiver must test all of its own.</summary>
-    Unsupported = 0,
+    public static readonly LinkAlarm None = new([], []);
 
-    /// <summary>Nothing.</summary>
-    None = 1,
-
-    /// <summary>Test all links: another member has raised the alarm.</summary>
-    Relayed = 2,
-
-    /// <summary>Test all links and relay the alarm: the sender misses an acknowledgement.</summary>
-    Raised = 3,
+    public bool IsSameAs(LinkAlarm other) => Silent.SequenceEqual(other.Silent) && ToTest.SequenceEqual(other.ToTest);
 }

@@ -26,7 +26,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
     {
         _watched.Clear();
         _watched.AddRange(view.Peers);
-        heartbeats.BeginGeneration();
+        heartbeats.Watch(_watched);
         ArmWhileWatching();
     }
 
@@ -39,6 +39,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
         }
 
         _watched.RemoveAll(departed.Contains);
+        heartbeats.Watch(_watched);
     }
 
     public void Tick()
@@ -51,7 +52,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
             return;
         }
 
-        heartbeats.Tick(_watched, _runningSince);
+        heartbeats.Tick(_runningSince);
     }
 
     public StalledPeers FindStalled() => new(

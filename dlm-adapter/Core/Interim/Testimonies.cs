@@ -45,17 +45,38 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
         _isChanged |= _all.RemoveAll(each => !view.Unfenced.Any(each.Given.Concerns)) > 0;
     }
 
+    /// <summary>Sends those that no coordinator relays.</summary>
     public void SendToPeers()
     {
-        foreach ((Testimony given, MemberId[] knownTo) in _all)
+        foreach ((Testimony given, MemberId[] knownTo) in _all.Where(each => !IsRelayed(each.Given)))
         {
             Send(given, view.Peers.Except(knownTo), isOwnDeclaration: false);
         }
     }
 
-    public void Send(Testimony given, IEnumerable<MemberId> peers, bool isOwnDeclaration)
+    /// <summary>Sends the rest together, to the coordinator or from it.</summary>
+    public void Relay(MemberId[] peers)
     {
-        byte[][] parts = [.. TestimonyCodec.Encode([given]).Chunk(PartBytes)];
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.RelayNoTestimonies) && view.Self == view.MemberIds[0])
+        {
+            return;
+        }
+
+        foreach (var together in _all.Where(each => IsRelayed(each.Given)).GroupBy(each => each.KnownTo, each => each.Given))
+        {
+            if (peers.Except(together.Key).ToArray() is { Length: > 0 } lacking)
+            {
+                Send(TestimonyCodec.EncodeTogether(together), lacking, isOwnDeclaration: false);
+            }
+        }
+    }
+
+    public void Send(Testimony given, IEnumerable<MemberId> peers, bool isOwnDeclaration) =>
+        Send(TestimonyCodec.Encode([given]), peers, isOwnDeclaration);
+
+    private void Send(byte[] encoded, IEnumerable<MemberId> peers, bool isOwnDeclaration)
+    {
+        byte[][] parts = [.. encoded.Chunk(PartBytes)];
         foreach (MemberId peer in peers)
         {
             for (int i = 0; i < parts.Length; i++)
@@ -89,6 +110,10 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
             _all[i] = (_all[i].Given, view.MemberIds);
         }
     }
+
+    // Long ones go directly, or the coordinator alone would have to send every name of the lock space to every member.
+    private bool IsRelayed(Testimony given) => view.MeshLimit.IsExceeded
+        && given.Mastered.Length + given.Referrals.Length + given.Locks.Count <= Math.Max(view.Options.BatchSize, view.Peers.Length);
 
     private void Learn(Testimony given)
     {

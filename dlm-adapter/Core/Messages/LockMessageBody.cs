@@ -133,7 +133,10 @@ public abstract partial record LockMessageBody
         /// <summary>The sender's node is busy. It repeats its introduction when that changes.</summary>
         public bool IsBusy { get; init; }
 
-        internal LinkAlarm Alarm { get; init; }
+        internal int MaxMeshMembers { get; init; } = MeshLimit.Unlimited;
+
+        /// <summary>Null leaves the sender's last alarm in force.</summary>
+        internal LinkAlarm? Alarm { get; init; }
     }
 
     /// <summary>
@@ -162,4 +165,9 @@ public abstract partial record LockMessageBody
         /// <summary>What the sender depends on and a member of the generation lacks.</summary>
         public Abilities Needs { get; init; }
     }
+
+    /// <summary>Recovery of a large lock space, from its coordinator: all members have done this phase, and reported this.</summary>
+    internal sealed record PhasePassed(
+        RecoveryPhase Phase, MasterHistory Common, IReadOnlyList<(MemberId Member, MasterHistory History)> Exceptions)
+        : LockMessageBody;
 }

@@ -33,6 +33,7 @@ internal sealed class LockMessageRouter(
         if (channel.TakeAcknowledgement(link, message.Acknowledged))
         {
             sender.LetGo(link);
+            recovery.OnAcknowledged(from, message.Acknowledged);
         }
 
         if (message.Body is null || view.HasDeclared || !channel.TryTake(link, message, out bool isEarly))
@@ -101,6 +102,9 @@ internal sealed class LockMessageRouter(
                 break;
             case LockMessageBody.PhaseDone done when current:
                 recovery.OnPhaseDone(from, done);
+                break;
+            case LockMessageBody.PhasePassed passed when current:
+                recovery.OnPhasePassed(from, passed);
                 break;
             case LockMessageBody.Request or LockMessageBody.Convert or LockMessageBody.Cancel or LockMessageBody.Unlock:
                 master.ServeOrDefer(from, body);

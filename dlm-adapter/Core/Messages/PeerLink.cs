@@ -26,6 +26,9 @@ internal sealed class PeerLink(MemberId peer)
     /// <summary>Locks, by number, whose operation waits until the peer has acknowledged more.</summary>
     public readonly Queue<ulong> HeldBack = new();
 
+    /// <summary>It is in <see cref="ReliableChannel.Active"/>.</summary>
+    public bool IsActive;
+
     public ulong LastSent;
     public ulong LastTaken;
     public int TakenSinceAcknowledged;

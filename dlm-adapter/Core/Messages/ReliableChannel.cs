@@ -15,9 +15,12 @@ internal sealed class ReliableChannel(LockSpaceView view)
     // Members acknowledge what they get within milliseconds.
     private static readonly TimeSpan SilenceWorthTelling = TimeSpan.FromSeconds(1);
 
-    // Every message looks its link up in the first. The second has the same links ordered by peer, for going through them.
     private readonly Dictionary<MemberId, PeerLink> _links = [];
-    private readonly List<PeerLink> _ordered = [];
+    private readonly List<PeerLink> _active = [];
+    private bool _acknowledgesAtOnce;
+
+    /// <summary>The links on which either end owes an acknowledgement, or has owed one since the last tick.</summary>
+    public IReadOnlyList<PeerLink> Active => _active;
 
     public long MessagesSent { get; private set; }
 
@@ -26,14 +29,14 @@ internal sealed class ReliableChannel(LockSpaceView view)
     /// <summary>Drops the links of departed members, and makes those of new ones.</summary>
     public void BeginGeneration()
     {
-        foreach (PeerLink link in _ordered.ToArray())
+        foreach (PeerLink link in _links.Values.ToArray())
         {
             // Who has sent something of a later generation is no departed member but one that joins then.
             bool joinsLater = link.Early.TryPeek(out LockMessage early) && early.Generation > view.Generation;
             if (!view.IsMember(link.Peer) && !joinsLater)
             {
                 _links.Remove(link.Peer);
-                _ordered.Remove(link);
+                _active.Remove(link);
             }
         }
 
@@ -55,14 +58,14 @@ internal sealed class ReliableChannel(LockSpaceView view)
     /// <summary>Nothing more is sent to these departed members, or taken from them.</summary>
     public void Disconnect(MemberId[] departed)
     {
-        _ordered.RemoveAll(link => departed.Contains(link.Peer));
+        _active.RemoveAll(link => departed.Contains(link.Peer));
         Array.ForEach(departed, peer => _links.Remove(peer));
     }
 
     public void Clear()
     {
         _links.Clear();
-        _ordered.Clear();
+        _active.Clear();
     }
 
     public void Send(MemberId to, LockMessageBody body)
@@ -76,6 +79,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
         var sent = new PeerLink.Unacknowledged(++link.LastSent, view.Generation, body);
         if (link.Outbox.Count == 0)
         {
+            Activate(link);
             link.SilentSince = view.Now;
             link.ResendAt = view.Now + view.Options.RetransmitAfter;
             view.Arm(link.ResendAt);
@@ -158,6 +162,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
     public bool TryTake(PeerLink link, in LockMessage message, out bool isEarly)
     {
         MessagesReceived++;
+        Activate(link);
         link.AcknowledgeAt ??= view.Now + view.Options.AcknowledgeAfter;
         view.Arm(link.AcknowledgeAt.Value);
         isEarly = message.Generation > view.Generation || link.Early.Count > 0;
@@ -178,9 +183,19 @@ internal sealed class ReliableChannel(LockSpaceView view)
     /// <summary>Acknowledges at once when many messages were taken and no answer has carried the acknowledgement.</summary>
     public void CountTaken(PeerLink link)
     {
-        if (++link.TakenSinceAcknowledged >= PeerLink.AcknowledgeEvery)
+        if (++link.TakenSinceAcknowledged >= PeerLink.AcknowledgeEvery || (_acknowledgesAtOnce && link.AcknowledgeAt is not null))
         {
             Acknowledge(link);
+        }
+    }
+
+    /// <summary>While it is on, no acknowledgement waits for a message that could carry it.</summary>
+    public void AcknowledgeAtOnce(bool isOn)
+    {
+        _acknowledgesAtOnce = isOn;
+        if (isOn)
+        {
+            _active.FindAll(link => link.AcknowledgeAt is not null).ForEach(Acknowledge);
         }
     }
 
@@ -193,7 +208,8 @@ internal sealed class ReliableChannel(LockSpaceView view)
 
     public void Tick()
     {
-        foreach (PeerLink link in _ordered)
+        _active.Sort(static (one, other) => one.Peer.CompareTo(other.Peer));
+        foreach (PeerLink link in _active)
         {
             if (link.Outbox.Count > 0 && view.Now >= link.ResendAt)
             {
@@ -214,7 +230,11 @@ internal sealed class ReliableChannel(LockSpaceView view)
             {
                 view.Arm(next);
             }
+
+            link.IsActive = link.Outbox.Count > 0 || link.AcknowledgeAt is not null;
         }
+
+        _active.RemoveAll(static link => !link.IsActive);
     }
 
     /// <summary>Since when the peer owes an acknowledgement and has sent none; null while it owes none.</summary>
@@ -234,8 +254,16 @@ internal sealed class ReliableChannel(LockSpaceView view)
     {
         var link = new PeerLink(peer);
         _links.Add(peer, link);
-        _ordered.Insert(_ordered.FindLastIndex(other => other.Peer < peer) + 1, link);
         return link;
+    }
+
+    private void Activate(PeerLink link)
+    {
+        if (!link.IsActive)
+        {
+            link.IsActive = true;
+            _active.Add(link);
+        }
     }
 
     private bool HasRoom(PeerLink link) => link.Outbox.Count < view.Options.MaxUnacknowledged;

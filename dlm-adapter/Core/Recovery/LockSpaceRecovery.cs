@@ -4,9 +4,8 @@ using Cluster.Membership;
 namespace Cluster.Locks.Mastering;
 
 /// <summary>
-/// What happens between a start and granting. Two phases, each ended by everybody telling everybody that it is done; links keep
-/// order, so whoever has heard that from all has also everything that was sent before it. Members that have not met yet introduce themselves
-/// before: the shares of the directory depend on all weights.
+/// What happens between a start and granting. Two phases, each ended by a <see cref="PhaseBarrier"/>. Members that have not met
+/// yet introduce themselves before: the shares of the directory depend on all weights.
 /// <para>
 /// Phase 1: masters tell the new directory what they master. With it, each says which generation it completed last, and since
 /// when it has not thrown away what it masters. A master that had begun to adopt resources in a pass that was broken off has
@@ -34,6 +33,7 @@ internal sealed class LockSpaceRecovery(
     Remastering remastering,
     UnfencedLocks unfenced)
 {
+    private readonly PhaseBarrier _barrier = new(view, channel, peers);
     private RecoveryPhase _phase;
     private MonotonicTime _phaseSince;
     private int _peersDone;
@@ -51,6 +51,7 @@ internal sealed class LockSpaceRecovery(
     {
         _departed = [];
         BeginPhase(RecoveryPhase.Introduction);
+        _barrier.BeginGeneration();
         remastering.BeginGeneration();
         foreach (MemberId newcomer in peers.BeginGeneration())
         {
@@ -86,6 +87,7 @@ internal sealed class LockSpaceRecovery(
 
         directory.SetWeight(from, introduction.Weight);
         view.Abilities.Learn(from, introduction.Abilities);
+        view.MeshLimit.Learn(from, introduction.MaxMeshMembers);
 
         // It listens only since its join was answered. What was sent to it before is lost, and it refuses everything behind that.
         channel.ResendAll(from);
@@ -160,6 +162,23 @@ internal sealed class LockSpaceRecovery(
         }
     }
 
+    public void OnPhasePassed(MemberId from, LockMessageBody.PhasePassed passed)
+    {
+        if (IsRecovering)
+        {
+            _barrier.OnPassed(from, passed);
+            PassBarriers();
+        }
+    }
+
+    public void OnAcknowledged(MemberId peer, ulong sequence)
+    {
+        if (IsRecovering && !view.HasDeclared)
+        {
+            _barrier.OnAcknowledged(peer, sequence);
+        }
+    }
+
     public void PassBarriers()
     {
         if (_phase == RecoveryPhase.Introduction && AllHaveDone())
@@ -174,10 +193,12 @@ internal sealed class LockSpaceRecovery(
             BeginPhase(RecoveryPhase.Directory);
             directory.Divide();
             remastering.Inherited.Declare();
-            unsettled.TellPeers();
+            _barrier.Choose();
+            unsettled.TellPeers(_barrier.Collectors);
             TellDirectory();
             unfenced.Testimonies.SendToPeers();
-            channel.SendToPeers(peers.OwnPhaseDone(_phase));
+            unfenced.Testimonies.Relay(_barrier.Collectors);
+            _barrier.Reach(_phase);
         }
 
         if (_phase == RecoveryPhase.Directory)
@@ -187,10 +208,17 @@ internal sealed class LockSpaceRecovery(
 
         if (_phase == RecoveryPhase.Directory && AllHaveDone())
         {
+            if (_barrier.Coordinates)
+            {
+                unsettled.TellPeers(view.Peers);
+                unfenced.Testimonies.Relay(view.Peers);
+            }
+
+            _barrier.Pass();
             BeginPhase(RecoveryPhase.Locks);
             unsettled.TellNewMasters();
             remastering.TellMasters();
-            channel.SendToPeers(peers.OwnPhaseDone(_phase));
+            _barrier.Reach(_phase);
         }
 
         bool isComplete = _phase == RecoveryPhase.Locks && AllHaveDone();
@@ -201,6 +229,7 @@ internal sealed class LockSpaceRecovery(
 
         if (isComplete)
         {
+            _barrier.Pass();
             Complete();
         }
     }
@@ -227,7 +256,10 @@ internal sealed class LockSpaceRecovery(
         }
 
         string what = _phase == RecoveryPhase.Directory ? "mastered resources" : "held locks";
-        return $"the list of {what} from {string.Join(", ", missing.Select(DescribeMissing))} "
+        string part = !_barrier.Follows ? $"the list of {what} from"
+            : _barrier.Awaits(_barrier.Coordinator) ? $"all members to report their {what} to"
+            : "an acknowledgement from";
+        return $"{part} {string.Join(", ", missing.Select(DescribeMissing))} "
             + $"(recovery of generation {view.Generation.Value})";
     }
 
@@ -255,7 +287,7 @@ internal sealed class LockSpaceRecovery(
 
     // Its part of the current phase has arrived.
     private bool HasDone(MemberId peer) =>
-        _phase == RecoveryPhase.Introduction ? directory.WeightOf(peer) is not null : peers.HasDone(peer, _phase);
+        _phase == RecoveryPhase.Introduction ? directory.WeightOf(peer) is not null : !_barrier.Awaits(peer);
 
     // Called for each peer's message, so it goes on where it stopped. A need that was learned since may undo an earlier peer.
     private bool AllHaveDone()

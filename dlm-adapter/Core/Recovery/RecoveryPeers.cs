@@ -61,6 +61,39 @@ internal sealed class RecoveryPeers(LockSpaceView view)
         return true;
     }
 
+    /// <summary>As coordinator: what all members have reported. Most have reported the same.</summary>
+    public LockMessageBody.PhasePassed Summarize(RecoveryPhase phase)
+    {
+        (MemberId Member, MasterHistory History)[] all =
+        [
+            (view.Self, new(view.LastCompleted, _masteringSince)),
+            .. _peers.Select(peer => (peer.Key, new MasterHistory(peer.Value.LastCompleted, peer.Value.MasteringSince))),
+        ];
+        MasterHistory common = all.GroupBy(each => each.History).MaxBy(same => same.Count())!.Key;
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.OmitExceptions))
+        {
+            all = [];
+        }
+
+        return new(phase, common, Array.FindAll(all, each => each.History != common));
+    }
+
+    public void Record(LockMessageBody.PhasePassed summary)
+    {
+        foreach (Progress progress in _peers.Values)
+        {
+            (progress.LastCompleted, progress.MasteringSince) = summary.Common;
+        }
+
+        foreach ((MemberId member, MasterHistory history) in summary.Exceptions)
+        {
+            if (_peers.TryGetValue(member, out Progress? progress))
+            {
+                (progress.LastCompleted, progress.MasteringSince) = history;
+            }
+        }
+    }
+
     /// <summary>Never for a peer that lacks an ability which is in use: it has to leave.</summary>
     public bool HasDone(MemberId peer, RecoveryPhase phase) =>
         _peers[peer].Done >= phase && view.Abilities.MissingIn(peer) == Abilities.None;

@@ -39,7 +39,7 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
         }
     }
 
-    public void TellPeers()
+    public void TellPeers(MemberId[] peers)
     {
         if (view.HasFallenBack)
         {
@@ -51,9 +51,14 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
             return;
         }
 
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.RelayNoUnsettled) && view.Self == view.MemberIds[0])
+        {
+            return;
+        }
+
         foreach (ResourceName[] batch in _roots.Chunk(view.Options.BatchSize))
         {
-            channel.SendToPeers(new LockMessageBody.Unsettled(batch));
+            Array.ForEach(peers, peer => channel.Send(peer, new LockMessageBody.Unsettled(batch)));
         }
     }
 

@@ -90,13 +90,8 @@ internal static class BodyReader
             EdgeCodec.Read(wire.Confirm.Cycle, endsOpen: false),
             wire.Confirm.Step < wire.Confirm.Cycle.Count ? (int)wire.Confirm.Step : throw Bad("step", wire.Confirm.Step),
             wire.Confirm.Role <= (uint)ConfirmingRole.Master ? (ConfirmingRole)wire.Confirm.Role : throw Bad("role", wire.Confirm.Role)),
-        Proto.LockSpaceMessage.BodyOneofCase.Introduction => new LockMessageBody.Introduction(
-            wire.Introduction.Weight <= LockSpaceOptions.MaxWeight ? (int)wire.Introduction.Weight : throw Bad("weight", wire.Introduction.Weight))
-        {
-            Abilities = (Abilities)wire.Introduction.Abilities,
-            IsBusy = wire.Introduction.IsBusy,
-            Alarm = (LinkAlarm)wire.Introduction.LinkAlarm,
-        },
+        Proto.LockSpaceMessage.BodyOneofCase.Introduction => MemberCodec.Read(wire.Introduction),
+        Proto.LockSpaceMessage.BodyOneofCase.PhasePassed => MemberCodec.Read(wire.PhasePassed),
         Proto.LockSpaceMessage.BodyOneofCase.Unsettled => new LockMessageBody.Unsettled(Names(wire.Unsettled)),
         Proto.LockSpaceMessage.BodyOneofCase.TestimonyPart => new LockMessageBody.TestimonyPart(
             wire.TestimonyPart.Part.Memory, wire.TestimonyPart.IsLast, wire.TestimonyPart.IsOwnDeclaration),
@@ -182,7 +177,7 @@ internal static class BodyReader
     private static LockStatus Status(uint value) =>
         value <= (uint)LockStatus.Lost ? (LockStatus)value : throw Bad("status", value);
 
-    private static RecoveryPhase Phase(uint value) =>
+    internal static RecoveryPhase Phase(uint value) =>
         value is 1 or 2 ? (RecoveryPhase)(value + 1) : throw Bad("recovery phase", value);
 
     internal static uint Operation(uint value) => value > 0 ? value : throw Bad("operation", value);

@@ -111,10 +111,10 @@ internal static class BodyWriter
                 wire.Confirm.Cycle.AddRange(EdgeCodec.Write(confirm.Cycle));
                 break;
             case LockMessageBody.Introduction introduction:
-                wire.Introduction = new Proto.Introduction { Weight = (uint)introduction.Weight };
-                wire.Introduction.Abilities = (long)introduction.Abilities;
-                wire.Introduction.IsBusy = introduction.IsBusy;
-                wire.Introduction.LinkAlarm = (uint)introduction.Alarm;
+                wire.Introduction = MemberCodec.Write(introduction);
+                break;
+            case LockMessageBody.PhasePassed passed:
+                wire.PhasePassed = MemberCodec.Write(passed);
                 break;
             case LockMessageBody.Mastered or LockMessageBody.Unsettled:
                 WriteBatch(body, wire);

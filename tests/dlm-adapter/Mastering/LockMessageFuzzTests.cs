@@ -136,6 +136,8 @@ public sealed class LockMessageFuzzTests(ITestOutputHelper output)
                 new LockMessageBody.Probe(8, [edge, edge with { Blocker = null }], [blocker]),
                 new LockMessageBody.Confirm([edge, edge], 1, ConfirmingRole.Predecessor),
                 new LockMessageBody.Introduction(LockSpaceOptions.MaxWeight),
+                new LockMessageBody.Introduction(1) { MaxMeshMembers = 32, Alarm = new([new(3)], [new(4), new(5)]) },
+                new LockMessageBody.PhasePassed(RecoveryPhase.Locks, new(new(6), new(2)), [(new(4), new(new(5), new(1)))]),
                 new LockMessageBody.Pause(name, 9),
                 new LockMessageBody.Paused(name, 9),
                 new LockMessageBody.TreeBlock(name, [new MovedLock(record) { Value = value, ValueSequence = 3 }]),

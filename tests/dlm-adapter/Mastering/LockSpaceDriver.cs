@@ -123,6 +123,22 @@ internal sealed class LockSpaceDriver
         }
     }
 
+    /// <summary>Ticks as the shell does, only when due. What does not pass, or is for the hung member, is lost.</summary>
+    public void Run(TimeSpan duration, TimeSpan step, Func<ulong, ulong, bool>? passes, ulong hung)
+    {
+        for (var end = Now + duration; Now < end;)
+        {
+            Now += step;
+            foreach (ulong member in Members.Where(member => member != hung && this[member].NextTick <= Now))
+            {
+                Do(member, core => core.Tick(Now));
+            }
+
+            DeliverAll((from, to) => to != hung && (passes?.Invoke(from, to) ?? true));
+            LoseAll();
+        }
+    }
+
     public void Do(ulong member, Action<LockSpaceCore> input)
     {
         LockSpaceCore core = _cores[member];

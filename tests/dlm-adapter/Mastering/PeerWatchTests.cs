@@ -122,10 +122,10 @@ public sealed class PeerWatchTests
 
     [Theory]
     [InlineData(32, Abilities.All, 32 * 31)]
-    [InlineData(33, Abilities.All, 33 * 2)]
-    [InlineData(66, Abilities.All, 66 * 2)]
+    [InlineData(33, Abilities.All, (33 * 6) - 12)]
+    [InlineData(66, Abilities.All, (66 * 6) - 12)]
     [InlineData(33, Abilities.None, 33 * 32)]
-    public void A_large_idle_space_uses_two_links_a_member_unless_one_is_of_an_earlier_release(int size, Abilities last, int used)
+    public void A_large_idle_space_uses_three_links_a_member_unless_one_is_of_an_earlier_release(int size, Abilities last, int used)
     {
         StartMany(size, last);
         Assert.Equal(used, CountLinksInUse());
@@ -146,35 +146,24 @@ public sealed class PeerWatchTests
             _space[member].FindStalledPeers().Unreachable.Select(peer => peer.Value)));
         Run(seconds: 12);
         Assert.All(Reports([.. _space.Members]), report => Assert.Equal("/", report));
-        Assert.Equal(36 * 2, CountLinksInUse());
-    }
-
-    [Theory]
-    [InlineData(LockSpaceMutations.None, "m20/")]
-    [InlineData(LockSpaceMutations.IgnoreLinkAlarm, "/")]
-    public void A_cut_link_off_the_ring_is_named_by_both_ends_once_one_uses_it(LockSpaceMutations mutations, string ofOtherEnd)
-    {
-        StartMany(36, mutations: mutations);
-        _space.Request(20, "r", LockMode.EX);
-        Run(seconds: 5, Cut(1, 20));
-        Assert.Equal([ofOtherEnd, "m1/", "/"], Reports(1, 20, 21));
+        Assert.Equal((36 * 6) - 12, CountLinksInUse());
     }
 
     [Fact]
-    public void A_departure_has_a_large_space_open_all_links_before_its_recovery()
+    public void A_departed_monitor_is_replaced_before_the_recovery()
     {
         StartMany(36);
-        _space.Kill(36);
-        _space.StopAll(1, departed: 36);
-        Assert.Equal(35 * 34, CountLinksInUse());
+        _space.Kill(1);
+        _space.StopAll(1, departed: 1);
+        Assert.Equal((35 * 6) - 12, CountLinksInUse());
     }
 
-    private void StartMany(int size, Abilities ofLast = Abilities.All, LockSpaceMutations mutations = LockSpaceMutations.None)
+    private void StartMany(int size, Abilities ofLast = Abilities.All)
     {
         _space = new LockSpaceDriver(MasteringPolicy.LowestSlot);
         for (int member = 1; member <= size; member++)
         {
-            _space.Options = _space.Options with { Abilities = member == size ? ofLast : Abilities.All, Mutations = mutations };
+            _space.Options = _space.Options with { Abilities = member == size ? ofLast : Abilities.All };
             _space.Add((ulong)member, slot: member - 1);
         }
 
@@ -192,21 +181,8 @@ public sealed class PeerWatchTests
     private static Func<ulong, ulong, bool> Cut(ulong one, ulong other) =>
         (from, to) => (from, to) != (one, other) && (from, to) != (other, one);
 
-    // Ticks as the shell does, only when due. What does not pass, or is for the hung member, is lost.
-    private void Run(double seconds, Func<ulong, ulong, bool>? passes = null, ulong hung = 0)
-    {
-        for (var end = _space.Now + TimeSpan.FromSeconds(seconds); _space.Now < end;)
-        {
-            _space.Now += Step;
-            foreach (ulong member in _space.Members.Where(member => member != hung && _space[member].NextTick <= _space.Now))
-            {
-                _space.Do(member, core => core.Tick(_space.Now));
-            }
-
-            _space.DeliverAll((from, to) => to != hung && (passes?.Invoke(from, to) ?? true));
-            _space.LoseAll();
-        }
-    }
+    private void Run(double seconds, Func<ulong, ulong, bool>? passes = null, ulong hung = 0) =>
+        _space.Run(TimeSpan.FromSeconds(seconds), Step, passes, hung);
 
     // "unreachable/awaited" of each member.
     private string[] Reports(params ulong[] members) =>

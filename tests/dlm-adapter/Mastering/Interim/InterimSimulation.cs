@@ -19,7 +19,7 @@ internal sealed class InterimSimulation
     private readonly string[] _names;
     private int _step;
 
-    private InterimSimulation(int seed, InterimMutation mutation)
+    private InterimSimulation(int seed, InterimMutation mutation, Func<LockSpaceOptions, LockSpaceOptions>? adjust)
     {
         _random = new Random(seed);
         _names = [.. Enumerable.Range(0, _random.Next(4, 24)).Select(each => $"r{each}")];
@@ -31,6 +31,7 @@ internal sealed class InterimSimulation
             Moving = new MovingOptions { Period = TimeSpan.FromMilliseconds(10), PeriodsAhead = 1, LeastRate = 1 },
             LocksAtHand = 2,
         };
+        options = adjust?.Invoke(options) ?? options;
         for (uint node = (uint)_random.Next(2, 6); node > 0; node--)
         {
             _group.Nodes.Add(new InterimNode(_group, new NodeId(node), options with { Weight = _random.Next(1, 3) }, mutation));
@@ -41,9 +42,10 @@ internal sealed class InterimSimulation
 
     private List<InterimNode> Running => Survivors.FindAll(node => node.IsRunning);
 
-    public static InterimGroup Run(int seed, InterimMutation mutation = default, bool hasPods = false)
+    public static InterimGroup Run(
+        int seed, InterimMutation mutation = default, bool hasPods = false, Func<LockSpaceOptions, LockSpaceOptions>? adjust = null)
     {
-        InterimSimulation simulation = new(seed, mutation);
+        InterimSimulation simulation = new(seed, mutation, adjust);
         simulation._group.HasPods = hasPods;
         try
         {

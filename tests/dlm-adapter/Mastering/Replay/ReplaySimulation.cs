@@ -16,7 +16,7 @@ internal sealed class ReplaySimulation
     private readonly Dictionary<ReplayUser, int> _pausedUntil = [];
     private int _step;
 
-    private ReplaySimulation(int seed, ReplayMutation mutation, ReplayFault fault)
+    private ReplaySimulation(int seed, ReplayMutation mutation, ReplayFault fault, Func<LockSpaceOptions, LockSpaceOptions>? adjust)
     {
         _random = new Random(seed);
         LockSpaceOptions options = new()
@@ -24,15 +24,19 @@ internal sealed class ReplaySimulation
             Self = new Membership.MemberId(1),
             Policy = seed % 3 == 0 ? MasteringPolicy.LowestSlot : MasteringPolicy.Directory,
         };
-        _group = new ReplayGroup(options, mutation, fault, new ReplayChecker());
+        _group = new ReplayGroup(adjust?.Invoke(options) ?? options, mutation, fault, new ReplayChecker());
         _users.AddRange(Enumerable.Range(0, 2 * Nodes).Select(each => new ReplayUser(_group, each % Nodes)));
     }
 
     private ReplayChecker Checker => _group.Checker;
 
-    public static ReplayChecker Run(int seed, ReplayMutation mutation = default, ReplayFault fault = default)
+    public static ReplayChecker Run(
+        int seed,
+        ReplayMutation mutation = default,
+        ReplayFault fault = default,
+        Func<LockSpaceOptions, LockSpaceOptions>? adjust = null)
     {
-        ReplaySimulation simulation = new(seed, mutation, fault);
+        ReplaySimulation simulation = new(seed, mutation, fault, adjust);
         try
         {
             simulation.Run();

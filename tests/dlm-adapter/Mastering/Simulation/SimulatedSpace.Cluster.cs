@@ -6,7 +6,7 @@ namespace Cluster.Locks.Mastering.Tests.Simulation;
 /// <content>What the cluster does: joins, stops, proofs, starts.</content>
 internal sealed partial class SimulatedSpace
 {
-    private const int MostMembers = 5;
+    public int MostMembers { get; init; } = 5;
 
     private void Join()
     {

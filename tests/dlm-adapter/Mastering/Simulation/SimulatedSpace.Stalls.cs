@@ -12,12 +12,12 @@ internal sealed partial class SimulatedSpace
     private static readonly TimeSpan LongestFault = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan TimeBetweenEpisodes = TimeSpan.FromSeconds(1);
 
-    public StallJudge Stalls { get; } = new();
+    public StallJudge Stalls => field ??= new(IsLarge);
 
     /// <summary>Each episode begins faults in a group that is unchanged, that a member joins, or that has lost one.</summary>
     public void RunWithStalls(int episodes)
     {
-        for (int i = 0; i < 3; i++)
+        for (int i = 0; i < MostMembers - 2; i++)
         {
             Join();
         }
@@ -63,6 +63,13 @@ internal sealed partial class SimulatedSpace
     private void BeginFaults()
     {
         Stalls.BeginEpisode(_now);
+        if (IsLarge && _random.Chance(0.4))
+        {
+            ILookup<bool, MemberId> sides = _members.Where(each => each.Runs).ToLookup(_ => _random.Chance(0.3), each => each.Id);
+            Stalls.Partition(sides[true], sides[false], _now + (LongestFault * (1 + _random.Below(4)) / 4));
+            return;
+        }
+
         for (ulong faults = 1 + _random.Below(2); faults > 0; faults--)
         {
             var until = _now + (LongestFault * (1 + _random.Below(16)) / 16);

@@ -15,6 +15,9 @@ internal sealed partial class SimulatedSpace
     private readonly HashSet<MemberId> _old = [];
     private (Generation Generation, MasteringPolicy Policy)? _newestRecovered;
 
+    /// <summary>The members have tiny mesh limits that differ, so most generations are large and some are not.</summary>
+    public bool IsLarge { get; init; }
+
     public bool MixesReleases { get; init; }
 
     /// <summary>Recovered generations that master by use, after one that did not.</summary>
@@ -27,6 +30,7 @@ internal sealed partial class SimulatedSpace
 
     private LockSpaceOptions WithRelease(LockSpaceOptions options)
     {
+        options = IsLarge ? options with { MaxMeshMembers = _random.Chance(0.1) ? 3 : 1 } : options;
         if (!MixesReleases)
         {
             return options;

@@ -23,6 +23,7 @@ internal sealed partial class SimulatedSpace
     private readonly List<SimulatedLink> _linkList = [];
     private readonly List<GroupEntry> _log = [];
     private readonly Dictionary<(MemberId, MemberId), ulong> _newest = [];
+    private readonly BarrierJudge _barriers = new();
     private SplitMix64 _random;
     private MonotonicTime _now = new(1_000_000_000);
     private ulong _lastId = 100;
@@ -189,6 +190,7 @@ internal sealed partial class SimulatedSpace
         LockMessage message = LockMessageCodec.Decode(bytes);
         _trace?.Add($"{_now} {to.Id} <- {from.Id}: {Describe(message)}");
         LetTimePass(to);
+        _barriers.Delivered(from.Id, to.Id, message.Sequence);
         to.Core.Receive(from.Id, message, _now);
         CarryOut(to);
         return true;
@@ -260,6 +262,11 @@ internal sealed partial class SimulatedSpace
     {
         JudgeDeadlocks(member);
         CheckAgreement(member);
+        if (IsLarge)
+        {
+            _barriers.Check(member.Core);
+        }
+
         LockSpaceEffects effects = member.Core.Effects;
         bool hasLease = _now < member.Lease;
         foreach (OutgoingMessage outgoing in effects.Messages)

@@ -7,16 +7,19 @@ namespace Cluster.Locks.Mastering.Tests.Simulation;
 /// Knows which members hang and which links are cut, and checks the members' reports: they name only a member that is hung, cut
 /// off or held up by such a fault (L3), and they name it in time (L4). All faults of an episode begin together.
 /// </summary>
-internal sealed class StallJudge
+internal sealed class StallJudge(bool isLarge)
 {
     // A retransmission and its acknowledgement, or the rest of a recovery, take a few rounds.
     private static readonly TimeSpan CatchUp = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan UnreachableAfter = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan UnreachableWithin = TimeSpan.FromSeconds(5.5);
+    private static readonly TimeSpan OtherEndWithin = TimeSpan.FromSeconds(2.5);
     private static readonly TimeSpan AwaitedAfter = TimeSpan.FromSeconds(2);
 
     // When each fault ends. A hung member is paired with itself.
     private readonly Dictionary<(MemberId, MemberId), MonotonicTime> _faults = [];
+    private readonly Dictionary<(MemberId From, MemberId To), MonotonicTime> _firstReported = [];
+    private bool _isPartition;
     private MonotonicTime _began = MonotonicTime.DistantPast;
     private MonotonicTime _startedAt;
 
@@ -32,7 +35,8 @@ internal sealed class StallJudge
     public void BeginEpisode(MonotonicTime now)
     {
         _faults.Clear();
-        _began = now;
+        _firstReported.Clear();
+        (_began, _isPartition) = (now, false);
     }
 
     /// <summary>No recovery can have been under way for longer than since <paramref name="now"/>.</summary>
@@ -41,6 +45,15 @@ internal sealed class StallJudge
     public void Hang(MemberId member, MonotonicTime until) => _faults[(member, member)] = until;
 
     public void Cut(MemberId one, MemberId other, MonotonicTime until) => _faults[(one, other)] = _faults[(other, one)] = until;
+
+    public void Partition(IEnumerable<MemberId> side, IEnumerable<MemberId> rest, MonotonicTime until)
+    {
+        _isPartition = true;
+        foreach ((MemberId one, MemberId other) in side.SelectMany(_ => rest, (one, other) => (one, other)))
+        {
+            Cut(one, other, until);
+        }
+    }
 
     public bool IsHung(MemberId member, MonotonicTime now) => now < EndOf(member, member);
 
@@ -54,7 +67,8 @@ internal sealed class StallJudge
         MonotonicTime awakeSince = MonotonicTime.Max(_began, EndOf(reporter.Self, reporter.Self));
         foreach (MemberId peer in present)
         {
-            if (now - awakeSince > UnreachableWithin && IsBlocked(reporter.Self, peer, now) && !report.Unreachable.Contains(peer))
+            if (IsBlocked(reporter.Self, peer, now) && !report.Unreachable.Contains(peer)
+                && now - awakeSince > UnreachableWithin && (!isLarge || IsDueInLargeSpace(reporter.Self, peer, now)))
             {
                 throw new Violation($"L4: {reporter.Self} does not report {peer} as unreachable after {now - awakeSince}");
             }
@@ -68,12 +82,19 @@ internal sealed class StallJudge
         }
     }
 
+    // A cut of one link may go unnoticed until one end uses it. A monitor that wakes up counts from the end of its pause.
+    private bool IsDueInLargeSpace(MemberId reporter, MemberId peer, MonotonicTime now) => _isPartition
+        || (IsHung(peer, now)
+            ? _faults.Values.All(end => end > now || now - end > UnreachableWithin)
+            : _firstReported.TryGetValue((peer, reporter), out MonotonicTime first) && now - first > OtherEndWithin);
+
     private void CheckBlame(MemberId reporter, StalledPeers report, MemberId[] present, MonotonicTime now)
     {
         MonotonicTime lately = now - CatchUp;
         foreach (MemberId named in report.Unreachable)
         {
             Unreachable++;
+            _firstReported.TryAdd((reporter, named), now);
             if (!IsBlocked(reporter, named, lately) || now + CatchUp < _began + UnreachableAfter)
             {
                 throw new Violation($"L3: {reporter} reports {named} as unreachable, {now - _began} into the episode");
@@ -84,6 +105,9 @@ internal sealed class StallJudge
         {
             bool isFaulty = IsBlocked(reporter, named, lately);
             bool isHeldUp = !isFaulty && present.Any(third => third != reporter && IsBlocked(named, third, lately));
+
+            // The coordinator waits for both ends of a cut.
+            isHeldUp |= !isFaulty && isLarge && named == present.Min() && _faults.Values.Any(end => lately < end);
             AwaitedFaulty += isFaulty ? 1 : 0;
             AwaitedHeldUp += isHeldUp ? 1 : 0;
             if (!(isFaulty || isHeldUp) || now < _began + AwaitedAfter)
