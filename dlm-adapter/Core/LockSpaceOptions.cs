@@ -119,7 +119,8 @@ public sealed record LockSpaceOptions
 
         if (options.MaxMeshMembers < 1)
         {
-            throw new ArgumentException($"MaxMeshMembers is {options.MaxMeshMembers}, but it must be at least 1", nameof(options));
+            throw new ArgumentException(
+                $"MaxMeshMembers is {options.MaxMeshMembers}, but it must be at least 1", nameof(options));
         }
 
         if (options.Weight is < 0 or > MaxWeight)

@@ -51,7 +51,7 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
         _unawareOfLoad.RemoveWhere(peer => !IsWatched(peer));
     }
 
-    /// <summary>This member has turned busy or idle. In a large lock space a peer learns that when their link is next used.</summary>
+    /// <summary>This member has turned busy or idle. In a large lock space a peer learns that once their link is used.</summary>
     public void AnnounceLoad()
     {
         if (view.MeshLimit.IsExceeded)
@@ -131,7 +131,7 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
         }
     }
 
-    // The oldest member keeps its links open for the next recovery. A hash picks the others, so they seldom change or share a rack.
+    // The oldest member keeps its links open for recoveries. A hash picks the others, so they seldom change or share a rack.
     private MemberId[] ChooseMonitors()
     {
         MemberId[] all = [.. _watched, view.Self];
@@ -163,7 +163,9 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
         Dictionary<MemberId, MemberId[]> plan = isMonitor ? CutSurvey.Plan(SilentAmongHeard(), view.MemberIds) : [];
         foreach (MemberId peer in (isMonitor ? _watched : [.. _monitors.Union(_sent.Keys)]).Where(IsHeard))
         {
-            LinkAlarm alarm = isMonitor || _monitors.Contains(peer) ? new(_silent, plan.GetValueOrDefault(peer, [])) : LinkAlarm.None;
+            LinkAlarm alarm = isMonitor || _monitors.Contains(peer)
+                ? new(_silent, plan.GetValueOrDefault(peer, []))
+                : LinkAlarm.None;
             if (TryReplace(_sent, peer, alarm))
             {
                 channel.Send(peer, view.Introduction with { Alarm = alarm });

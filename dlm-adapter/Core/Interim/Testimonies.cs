@@ -6,7 +6,8 @@ namespace Cluster.Locks.Mastering;
 
 /// <summary>
 /// The testimonies that this member has given, inherited or received. In the first phase of an interim recovery each member
-/// sends its own collection to the others, so all that complete the recovery have the same.
+/// sends its own collection to the others, so all that complete the recovery have the same. In a large lock space the
+/// coordinator relays them.
 /// </summary>
 internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
 {
@@ -113,7 +114,8 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
 
     // Long ones go directly, or the coordinator alone would have to send every name of the lock space to every member.
     private bool IsRelayed(Testimony given) => view.MeshLimit.IsExceeded
-        && given.Mastered.Length + given.Referrals.Length + given.Locks.Count <= Math.Max(view.Options.BatchSize, view.Peers.Length);
+        && given.Mastered.Length + given.Referrals.Length + given.Locks.Count
+            <= Math.Max(view.Options.BatchSize, view.Peers.Length);
 
     private void Learn(Testimony given)
     {

@@ -32,7 +32,8 @@ internal static class TestimonyCodec
     /// The same bytes in small pieces. Protocol Buffers merges concatenated messages, so a large testimony never has to exist as
     /// one object for each lock, which the garbage collector would copy while all threads wait.
     /// </summary>
-    public static IEnumerable<byte[]> EncodeInPieces(IEnumerable<Testimony> all) => all.SelectMany(given => PiecesOf(given, null));
+    public static IEnumerable<byte[]> EncodeInPieces(IEnumerable<Testimony> all) =>
+        all.SelectMany(given => PiecesOf(given, null));
 
     /// <exception cref="LockMessageFormatException">The bytes are malformed, or a value is out of its bounds.</exception>
     public static Testimony[] Decode(ReadOnlySpan<byte> bytes)
@@ -102,7 +103,9 @@ internal static class TestimonyCodec
         Testimony given = wire.RepeatsMembers && previous is not null
             ? Read(wire) with { Members = previous.Members, Subjects = previous.Subjects }
             : Read(wire);
-        return Array.Exists(given.Members, each => each.Id == given.Witness) ? given : throw BodyReader.Bad("witness", wire.Witness);
+        return Array.Exists(given.Members, each => each.Id == given.Witness)
+            ? given
+            : throw BodyReader.Bad("witness", wire.Witness);
     }
 
     private static Testimony Read(Proto.Testimony wire) => new(new(wire.Witness), new(wire.Generation), wire.Serial)

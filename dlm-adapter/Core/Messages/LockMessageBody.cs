@@ -166,7 +166,7 @@ public abstract partial record LockMessageBody
         public Abilities Needs { get; init; }
     }
 
-    /// <summary>Recovery of a large lock space, from its coordinator: all members have done this phase, and reported this.</summary>
+    /// <summary>Recovery of a large lock space, from its coordinator: what all members reported with this phase.</summary>
     internal sealed record PhasePassed(
         RecoveryPhase Phase, MasterHistory Common, IReadOnlyList<(MemberId Member, MasterHistory History)> Exceptions)
         : LockMessageBody;

@@ -39,8 +39,12 @@ internal static class MemberCodec
         Read(wire.Common ?? throw BodyReader.Bad("number of common histories", 0)),
         [.. wire.Exceptions.Select(each => (Member(each.Member), Read(each)))]);
 
-    private static Proto.MasterHistory Write(MemberId member, MasterHistory history) =>
-        new() { Member = member.Value, LastCompleted = history.LastCompleted.Value, MasteringSince = history.MasteringSince.Value };
+    private static Proto.MasterHistory Write(MemberId member, MasterHistory history) => new()
+    {
+        Member = member.Value,
+        LastCompleted = history.LastCompleted.Value,
+        MasteringSince = history.MasteringSince.Value,
+    };
 
     private static MasterHistory Read(Proto.MasterHistory wire) => new(new(wire.LastCompleted), new(wire.MasteringSince));
 

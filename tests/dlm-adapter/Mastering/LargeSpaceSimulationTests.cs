@@ -44,7 +44,7 @@ public sealed class LargeSpaceSimulationTests
         string[] failed =
         [
             .. Enumerable.Range(1, seeds)
-                .SelectMany(seed => Run(simulation, seed, LockSpaceMutations.None).Take(1), (seed, text) => $"seed {seed}: {text}")
+                .SelectMany(seed => Run(simulation, seed, LockSpaceMutations.None).Take(1), (seed, why) => $"seed {seed}: {why}")
                 .Take(10),
         ];
         Assert.True(failed.Length == 0, string.Join('\n', failed));

@@ -40,7 +40,8 @@ public sealed class LargeSpaceTests
         Run(seconds: 2);
         ulong[] others = [.. _space.Members.Where(member => _space.Sent.Count(sent => sent.From == member) < 35)];
         (ulong[] one, ulong[] other) = (others[..near], others[^far..]);
-        bool Passes(ulong from, ulong to) => !(one.Contains(from) && other.Contains(to)) && !(one.Contains(to) && other.Contains(from));
+        bool Passes(ulong from, ulong to) =>
+            !(one.Contains(from) && other.Contains(to)) && !(one.Contains(to) && other.Contains(from));
 
         _space.Request(one[^1], _space.NameFor(other[^1]), LockMode.EX);
         Run(seconds: 6.5, Passes);

@@ -125,7 +125,7 @@ public sealed class PeerWatchTests
     [InlineData(33, Abilities.All, (33 * 6) - 12)]
     [InlineData(66, Abilities.All, (66 * 6) - 12)]
     [InlineData(33, Abilities.None, 33 * 32)]
-    public void A_large_idle_space_uses_three_links_a_member_unless_one_is_of_an_earlier_release(int size, Abilities last, int used)
+    public void A_large_idle_space_uses_three_links_a_member_unless_one_runs_an_older_release(int size, Abilities last, int used)
     {
         StartMany(size, last);
         Assert.Equal(used, CountLinksInUse());

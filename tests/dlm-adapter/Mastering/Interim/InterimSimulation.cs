@@ -43,7 +43,10 @@ internal sealed class InterimSimulation
     private List<InterimNode> Running => Survivors.FindAll(node => node.IsRunning);
 
     public static InterimGroup Run(
-        int seed, InterimMutation mutation = default, bool hasPods = false, Func<LockSpaceOptions, LockSpaceOptions>? adjust = null)
+        int seed,
+        InterimMutation mutation = default,
+        bool hasPods = false,
+        Func<LockSpaceOptions, LockSpaceOptions>? adjust = null)
     {
         InterimSimulation simulation = new(seed, mutation, adjust);
         simulation._group.HasPods = hasPods;

@@ -16,7 +16,8 @@ internal sealed class ReplaySimulation
     private readonly Dictionary<ReplayUser, int> _pausedUntil = [];
     private int _step;
 
-    private ReplaySimulation(int seed, ReplayMutation mutation, ReplayFault fault, Func<LockSpaceOptions, LockSpaceOptions>? adjust)
+    private ReplaySimulation(
+        int seed, ReplayMutation mutation, ReplayFault fault, Func<LockSpaceOptions, LockSpaceOptions>? adjust)
     {
         _random = new Random(seed);
         LockSpaceOptions options = new()

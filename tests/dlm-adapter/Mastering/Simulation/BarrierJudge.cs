@@ -2,7 +2,7 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering.Tests.Simulation;
 
-/// <summary>Checks that a member which completes a recovery has every message that the others sent it in earlier generations.</summary>
+/// <summary>Checks that a member which completes a recovery has all that the others sent it in earlier generations.</summary>
 internal sealed class BarrierJudge
 {
     private readonly Dictionary<(MemberId From, MemberId To), List<Generation>> _sent = [];
@@ -31,7 +31,8 @@ internal sealed class BarrierJudge
         foreach (GroupMember peer in core.Effects.Recovered.Count > 0 ? core.Members : [])
         {
             int next = _delivered.GetValueOrDefault((peer.Id, core.Self));
-            if (_sent.TryGetValue((peer.Id, core.Self), out List<Generation>? sent) && next < sent.Count && sent[next] < core.Generation)
+            if (_sent.TryGetValue((peer.Id, core.Self), out List<Generation>? sent)
+                && next < sent.Count && sent[next] < core.Generation)
             {
                 throw new Violation($"barrier: {core.Self} recovered {core.Generation} without message {next + 1} of {peer.Id}");
             }

@@ -102,7 +102,9 @@ internal sealed class VirtualLockManager(VirtualMachine machine, string space, A
         }
 
         input(core);
-        foreach (OutgoingMessage outgoing in core.Effects.Messages)
+
+        // As in lockd, a sender that no start has named yet has no address for its acknowledgement.
+        foreach (OutgoingMessage outgoing in core.Effects.Messages.Where(outgoing => _nodes.ContainsKey(outgoing.To)))
         {
             machine.Send(_nodes[outgoing.To], LockMessageCodec.Encode(outgoing.Message), isPeriodic: false, (peer, bytes) =>
                 peer.Locks!.Step(other => other.Receive(core.Self, LockMessageCodec.Decode(bytes), peer.Now)));
