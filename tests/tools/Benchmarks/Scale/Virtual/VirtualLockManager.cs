@@ -23,23 +23,24 @@ internal sealed class VirtualLockManager(VirtualMachine machine, string space, A
 
     public int Waiting => _waiting.Count;
 
-    public void Join()
+    public Command JoinCommand(ulong nonce) => new()
     {
-        GroupJoin join = new()
+        GroupJoin = new()
         {
             Group = space,
             Node = machine.Id,
             Incarnation = machine.Core.Incarnation.Value,
             Endpoint = $"{VirtualMachine.NameOf(machine.Id)}:7300",
-            Nonce = machine.Id,
+            Nonce = nonce,
             RequiredEvidence = Evidence.ObservedOff,
             Reports = true,
             TakesInterim = true,
-        };
-        machine.Submit(new Command { GroupJoin = join }, outcome => _core = outcome.Accepted
-            ? new LockSpaceCore(new LockSpaceOptions { Self = new MemberId(outcome.Id) })
-            : throw new InvalidOperationException($"a join was refused: {outcome.Detail}"));
-    }
+        },
+    };
+
+    public void Join() => machine.Submit(JoinCommand(machine.Id), outcome => _core = outcome.Accepted
+        ? new LockSpaceCore(new LockSpaceOptions { Self = new MemberId(outcome.Id) })
+        : throw new InvalidOperationException($"a join was refused: {outcome.Detail}"));
 
     public void Lock(string name) =>
         Step(core => _waiting.Add(core.Request(ResourceName.Create(name), LockMode.EX, LockFlags.None, machine.Now), name));
