@@ -10,13 +10,16 @@ namespace Cluster.Transport;
 /// <remarks>For one reader at a time.</remarks>
 public sealed class BriefPolling
 {
-    // A poll in vain may have kept the sender off this processor. So many waits go without one afterwards.
+    // A poll in vain may have kept the sender off this processor. So many waits go without one afterwards, and twice as
+    // many after each further miss: while both share a CPU, every poll is in vain.
     private const int WaitsAfterMiss = 8;
+    private const int MaxWaitsAfterMiss = 512;
 
     private static readonly TimeSpan s_longestPoll = TimeSpan.FromMicroseconds(60);
     private static readonly TimeSpan s_shortWait = TimeSpan.FromMicroseconds(100);
 
     private int _waitsWithout = 1;
+    private int _waitsAfterMiss = WaitsAfterMiss;
 
     /// <summary>Returns when a read would not block.</summary>
     /// <exception cref="SocketException">The socket has failed.</exception>
@@ -29,16 +32,21 @@ public sealed class BriefPolling
         long start = Stopwatch.GetTimestamp();
         if (_waitsWithout == 0 && Environment.ProcessorCount > 1)
         {
+            bool hasWaited = false;
             do
             {
                 if (poll(source, 0) is > 0 and int found)
                 {
+                    _waitsAfterMiss = hasWaited ? WaitsAfterMiss : _waitsAfterMiss; // What was there already proves nothing.
                     return found;
                 }
+
+                hasWaited = true;
             }
             while (Stopwatch.GetElapsedTime(start) < s_longestPoll);
 
-            _waitsWithout = WaitsAfterMiss;
+            _waitsWithout = _waitsAfterMiss;
+            _waitsAfterMiss = Math.Min(2 * _waitsAfterMiss, MaxWaitsAfterMiss);
         }
 
         int ready = poll(source, Timeout.Infinite);
