@@ -20,10 +20,9 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
     private const int RelaxedWatchMs = 8;
     private const int WorksBeforeRelaxing = 32;
     private const int TimedOneIn = 7;
-    private const int BriefWorkUs = 25;
     private const int LongWorkUs = 100;
 
-    // A work over a limit outweighs this many below it. So it takes three in a row, or over one in nine, to change a verdict.
+    // A work over the limit outweighs this many below it. So it takes three in a row, or over one in nine, to change the verdict.
     private const int Weight = 8;
 
     // It must not spin: the reader may need the CPU.
@@ -38,12 +37,8 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
     private long _busyWith;
     private long _lastTakenOver;
 
-    // Counted, not averaged: one preemption would outweigh a hundred works. Both threads write them; a lost update does no harm.
-    private volatile int _overBrief;
+    // Counted, not averaged: one preemption would outweigh a hundred works. Both threads write it; a lost update does no harm.
     private volatile int _overLong;
-
-    /// <summary>Recent work took less time than handing it to another thread would.</summary>
-    public bool IsWorkBrief => _overBrief <= 2 * Weight;
 
     private bool IsWorkLong => _overLong > 2 * Weight;
 
@@ -108,7 +103,7 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
         }
 
         bool hadTurn = Volatile.Read(ref _busyWith) == number; // False: it was preempted, which is not the work's fault.
-        if (_overBrief == 0 && number % TimedOneIn != 0)
+        if (_overLong == 0 && number % TimedOneIn != 0)
         {
             work.Execute();
         }
@@ -131,11 +126,8 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
         long start = Stopwatch.GetTimestamp();
         work.Execute();
         double tookUs = Stopwatch.GetElapsedTime(start).TotalMicroseconds;
-        _overBrief = Count(_overBrief, tookUs > BriefWorkUs);
-        _overLong = Count(_overLong, tookUs > LongWorkUs);
+        _overLong = Math.Clamp(_overLong + (tookUs > LongWorkUs ? Weight : -1), 0, 4 * Weight);
     }
-
-    private static int Count(int score, bool isOver) => Math.Clamp(score + (isOver ? Weight : -1), 0, 4 * Weight);
 
     /// <returns>False at the end of reading.</returns>
     private bool WaitForTurn()

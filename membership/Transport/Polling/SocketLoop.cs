@@ -13,7 +13,12 @@ public sealed class SocketLoop : IDisposable
     // Enough for a client's release and its next request, between two answers of a peer.
     private const int RoundsPolledAfterLink = 3;
 
-    private static readonly TimeSpan s_maxWorkInARound = TimeSpan.FromMilliseconds(1);
+    // After so much work the sockets are served again, though more is queued.
+    private const int MaxRoundUs = 1000;
+
+    // A round's work stays on the loop while it takes about as long as handing it over would, with room for a few writes.
+    private const int BriefWorkUs = 10;
+    private const int AllowanceUs = 150;
 
     private readonly EventPoll _poll = new();
     private readonly ConcurrentDictionary<long, LoopStream> _streams = new();
@@ -33,6 +38,7 @@ public sealed class SocketLoop : IDisposable
     private int _events;
     private int _roundsToPoll;
     private long _workSince;
+    private int _worksInRound;
     private long _lastKey;
     private volatile bool _isDisposed;
 
@@ -64,6 +70,9 @@ public sealed class SocketLoop : IDisposable
 
     /// <summary>True within a reader on the loop's thread. Unlike work, it never blocks.</summary>
     public bool IsInReader => _readingThread == Environment.CurrentManagedThreadId;
+
+    /// <summary>While <see cref="HasTurn"/>: how much work is still to run before the loop waits again.</summary>
+    public int QueuedWork => _work.Count;
 
     /// <summary>Takes over a connected socket.</summary>
     /// <exception cref="IOException">The kernel refused to watch it; the socket is closed.</exception>
@@ -155,9 +164,9 @@ public sealed class SocketLoop : IDisposable
     private IThreadPoolWorkItem? RunUntilWork()
     {
         IThreadPoolWorkItem? left;
-        while (!_work.TryDequeue(out left) && RunDeferred())
+        while ((left = NextWork()) is null && RunDeferred())
         {
-            _events = _unfinished.Count > 0 ? _poll.Wait(0)
+            _events = _unfinished.Count + _work.Count > 0 ? _poll.Wait(0)
                 : PollsBriefly && _roundsToPoll > 0 ? _polling.Wait(_poll, static (poll, timeout) => poll.Wait(timeout))
                 : _poll.Wait(Timeout.Infinite);
             if (_collectWork is null)
@@ -176,16 +185,39 @@ public sealed class SocketLoop : IDisposable
 
         if (left is null)
         {
+            LeaveWorkToPool();
             _poll.Dispose();
         }
 
-        bool handsOver = _work.Count > 0 && (!_turns.IsWorkBrief || Stopwatch.GetElapsedTime(_workSince) > s_maxWorkInARound);
-        while (handsOver && _work.TryDequeue(out IThreadPoolWorkItem? other))
+        return left;
+    }
+
+    // Each round is judged by itself. Work runs slowly beside the pool's, so a verdict that lasted would confirm itself.
+    private IThreadPoolWorkItem? NextWork()
+    {
+        if (_work.Count == 0)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(other, preferLocal: false);
+            return null;
         }
 
-        return left;
+        long now = Stopwatch.GetTimestamp();
+        _workSince = _worksInRound == 0 ? now : _workSince;
+        double tookUs = Stopwatch.GetElapsedTime(_workSince, now).TotalMicroseconds;
+        if (tookUs > AllowanceUs + (BriefWorkUs * _worksInRound++))
+        {
+            LeaveWorkToPool();
+            return null;
+        }
+
+        return tookUs < MaxRoundUs ? _work.Dequeue() : null;
+    }
+
+    private void LeaveWorkToPool()
+    {
+        while (_work.TryDequeue(out IThreadPoolWorkItem? work))
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+        }
     }
 
     /// <returns>False once the loop is disposed.</returns>
@@ -195,9 +227,10 @@ public sealed class SocketLoop : IDisposable
         {
             lock (_gate)
             {
+                // First of all: work that has lost the turn could else keep this thread here.
+                _loopThread = _isDisposed ? 0 : Environment.CurrentManagedThreadId;
                 if (_deferred.Count == 0)
                 {
-                    _loopThread = _isDisposed ? 0 : Environment.CurrentManagedThreadId;
                     return !_isDisposed;
                 }
 
@@ -229,6 +262,6 @@ public sealed class SocketLoop : IDisposable
         }
 
         _readingThread = 0;
-        _workSince = _work.Count > 1 ? Stopwatch.GetTimestamp() : 0;
+        _worksInRound = 0;
     }
 }

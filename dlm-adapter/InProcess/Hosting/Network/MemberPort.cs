@@ -12,6 +12,9 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
     private const int MaxPackedBytes = 160;
     private const int BlockBytes = 2048;
 
+    // With more callers than this about to continue on the loop, their messages share a write.
+    private const int FewCallers = 4;
+
     private readonly Dictionary<MemberId, SharedLink> _links = [];
 
     // The members on the same in-memory link. They have no entry above.
@@ -134,7 +137,7 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
     {
         foreach (SharedLink link in _unsent)
         {
-            if (network.Loop is { HasTurn: true } loop && (!now || loop.IsInReader))
+            if (network.Loop is { HasTurn: true } loop && (!now || loop.IsInReader || loop.QueuedWork > FewCallers))
             {
                 link.FlushAfterTurn(loop);
             }
