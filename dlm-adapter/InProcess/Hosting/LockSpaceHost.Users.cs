@@ -9,16 +9,8 @@ internal sealed partial class LockSpaceHost
     public int LockCount => Users.Count;
 
     /// <summary>True when this member has no lock and masters none, so that leaving would rebuild nothing.</summary>
-    public bool IsUnused
-    {
-        get
-        {
-            lock (Gate)
-            {
-                return LockCount == 0 && (IsEnded || Core.Counters.MasteredLocks == 0);
-            }
-        }
-    }
+    /// <remarks>Read under the gate.</remarks>
+    public bool IsUnused => LockCount == 0 && (IsEnded || Core.Counters.MasteredLocks == 0);
 
     /// <summary>
     /// True when the latest request took the short way. A hint, read without the gate: users of remote locks don't take the gate

@@ -33,6 +33,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         _inbox = network.Inbox;
         GroupMembership = group;
         Endpoint = endpoint;
+        GateQueue = new GateQueue(Gate);
         Core = new LockSpaceCore(OptionsOfCore(options, group.Id));
         options.Testimonies?.LoadInto(Core);
         Users = new UserLocks(Core, new HostCounters([.. LockWaitTimes.BoundsMs])) { KeepsOrphans = options.KeepsOrphans };
@@ -40,7 +41,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         Replay = new HostReplay(this);
         Inspector = new HostInspector(this, network, options.Policy, _logger);
         _duties = new GroupDuties(this, membership, _logger);
-        _receiver = new MessageReceiver(this, _logger);
+        _receiver = new MessageReceiver(this, options.SharesLoop, _logger);
         Port = network.Open(group.Id, _receiver);
     }
 
@@ -73,6 +74,8 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
 
     /// <summary>Held for each input to the core, or around several calls that must not be interleaved. Reentrant.</summary>
     public Lock Gate { get; } = new();
+
+    public GateQueue GateQueue { get; }
 
     /// <summary>Read under the gate, and given inputs only within <see cref="Step"/>.</summary>
     public LockSpaceCore Core { get; }

@@ -63,6 +63,9 @@ internal sealed record LockSpaceHostOptions
     /// <summary>Trees of resources go to the member that uses them most.</summary>
     public bool MovesTrees { get; init; } = true;
 
+    /// <summary>Its network serves other lock spaces too, so the loop must not wait for this one.</summary>
+    public bool SharesLoop { get; init; }
+
     /// <summary>Where to log.</summary>
     public required ILogger Logger { get; init; }
 

@@ -8,10 +8,15 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.Hosting;
 
 /// <summary>The other members' messages. What has arrived together is taken under the gate at once, in its order.</summary>
-internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger) : IMemberPortReceiver, IInboxReader
+internal sealed partial class MessageReceiver(LockSpaceHost host, bool sharesLoop, ILogger logger)
+    : IMemberPortReceiver, IInboxReader
 {
     // Users wait for the gate too.
     private const int MostAtOnce = 64;
+
+    // Beyond this the newest are dropped, as by a link's own queue: their senders repeat them.
+    private const int MaxQueuedBytes = 64 * 1024 * 1024;
+    private const int OverheadBytes = 128;
 
     // Read by this thread and not taken yet; all for one host, which is told of its end before another gets anything.
     [ThreadStatic]
@@ -19,6 +24,8 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
 
     private readonly EarlyMessages _early = new();
     private readonly LogBudget _drops = new(TimeProvider.System);
+    private long _queuedBytes;
+    private int _uncountedDrops;
 
     /// <summary>What is queued meanwhile is sent when no more messages have arrived.</summary>
     public bool IsReceiving { get; private set; }
@@ -27,13 +34,7 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
 
     Lock IInboxReader.Gate => host.Gate;
 
-    void IInboxReader.Take(ReadOnlySpan<ArrivedMessage> messages)
-    {
-        IsReceiving = true;
-        Take(messages);
-        IsReceiving = false;
-        host.Port.Flush(now: true);
-    }
+    void IInboxReader.Take(ReadOnlySpan<ArrivedMessage> messages) => TakeBatch(messages, flushes: true);
 
     void IMemberPortReceiver.Received(ClaimedSender from, ReadOnlyMemory<byte> message)
     {
@@ -44,11 +45,7 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
         }
         catch (LockMessageFormatException e)
         {
-            lock (host.Gate)
-            {
-                host.Users.Counters.MessagesRefused++;
-            }
-
+            Interlocked.Increment(ref _uncountedDrops);
             if (_drops.TryTake(out string skipped))
             {
                 LogBadMessage(e, host.Name, from.Member.Value, skipped);
@@ -61,18 +58,11 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
         arrived.Add(new ArrivedMessage(from, decoded, message.Length));
         if (arrived.Count == MostAtOnce)
         {
-            TakeArrived();
+            TakeArrived(flushes: false);
         }
     }
 
-    void IMemberPortReceiver.CaughtUp()
-    {
-        lock (host.Gate)
-        {
-            TakeArrived();
-            host.Port.Flush(now: true);
-        }
-    }
+    void IMemberPortReceiver.CaughtUp() => TakeArrived(flushes: true);
 
     void IMemberPortReceiver.Reconnected(MemberId member)
     {
@@ -84,21 +74,83 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
 
     void IMemberPortReceiver.MembersChanged() => Take(_early.TakeAll());
 
-    private void TakeArrived()
-    {
-        if (t_arrived is not { Count: > 0 } arrived)
-        {
-            return;
-        }
+    // It concerns one resource. The other kinds may take as long as a tree or the whole lock space is large.
+    private static bool IsShort(ArrivedMessage arrived) => arrived.Message.Body
+        is null or LockMessageBody.Request or LockMessageBody.Completed or LockMessageBody.Unlock
+        or LockMessageBody.Lookup or LockMessageBody.MasterIs or LockMessageBody.Forget or LockMessageBody.NotMaster
+        or LockMessageBody.Convert or LockMessageBody.Cancel or LockMessageBody.Blocking or LockMessageBody.Introduction
+        or LockMessageBody.Survey or LockMessageBody.Surveyed or LockMessageBody.AskWriter or LockMessageBody.WriterAnswered
+        or LockMessageBody.AskUse or LockMessageBody.UseAnswered;
 
-        lock (host.Gate)
+    private void TakeArrived(bool flushes)
+    {
+        List<ArrivedMessage> arrived = t_arrived ??= new(MostAtOnce);
+        if (!TryTakeNow(arrived, flushes))
         {
-            IsReceiving = true;
-            Take(CollectionsMarshal.AsSpan(arrived));
-            IsReceiving = false;
+            Queue([.. arrived]);
         }
 
         arrived.Clear();
+    }
+
+    private bool TryTakeNow(List<ArrivedMessage> arrived, bool flushes)
+    {
+        if (!sharesLoop)
+        {
+            host.Gate.Enter();
+        }
+        else if (Volatile.Read(ref _queuedBytes) > 0 || !arrived.TrueForAll(IsShort) || !host.GateQueue.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            if (sharesLoop && host.Core.State == LockSpaceState.Recovering)
+            {
+                return false; // Any message may be the one that the next phase waits for.
+            }
+
+            TakeBatch(CollectionsMarshal.AsSpan(arrived), flushes);
+            return true;
+        }
+        finally
+        {
+            host.Gate.Exit();
+        }
+    }
+
+    private void Queue(ArrivedMessage[] messages)
+    {
+        if (Volatile.Read(ref _queuedBytes) > MaxQueuedBytes)
+        {
+            Interlocked.Add(ref _uncountedDrops, messages.Length);
+            return;
+        }
+
+        long bytes = OverheadBytes + messages.Sum(static message => (long)message.Bytes + OverheadBytes);
+        Interlocked.Add(ref _queuedBytes, bytes);
+        host.GateQueue.Post(() =>
+        {
+            Interlocked.Add(ref _queuedBytes, -bytes); // From here on the gate keeps later messages behind these.
+            TakeBatch(messages, flushes: true);
+        });
+    }
+
+    private void TakeBatch(ReadOnlySpan<ArrivedMessage> messages, bool flushes)
+    {
+        if (_uncountedDrops > 0)
+        {
+            host.Users.Counters.MessagesRefused += Interlocked.Exchange(ref _uncountedDrops, 0);
+        }
+
+        IsReceiving = true;
+        Take(messages);
+        IsReceiving = false;
+        if (flushes)
+        {
+            host.Port.Flush(now: true);
+        }
     }
 
     // Under the gate, like a start: no message is checked against one generation's members and taken in another's.

@@ -268,6 +268,7 @@ public sealed class Lockd : IAsyncDisposable
             Name = space,
             Policy = MasteringPolicy.DirectoryIfAllCan,
             Kind = "lockd",
+            SharesLoop = true,
 
             // A client may name any group. One whose members name no kind may be an application's, or an in-process manager's of
             // release 0.6.0, which masters otherwise than a lockd of that release and would grant a lock twice.

@@ -176,6 +176,7 @@ internal sealed class Reception(
             return null;
         }
 
+        await space.Host.GateQueue.WhenFreeAsync().ConfigureAwait(false); // Else each new client would block a thread.
         if (hello.Resume is not null && await replay.TryResumeAsync(client, space, hello, connection).ConfigureAwait(false))
         {
             return null;

@@ -58,6 +58,8 @@ internal sealed partial class Session
 
         while (!TryTake(request))
         {
+            // What follows reads /proc and calls the daemon: not under the gate, nor on the loop.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             if (Process.HasEnded())
             {
                 // A child has inherited the connection. The daemon could not protect its locks.

@@ -55,9 +55,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     /// <summary>Serves the client until the connection ends.</summary>
     public async Task<SessionEnd> RunAsync(IClientLink link)
     {
-        string reason = await link.ReadAllAsync(message => message.TakeLock is { } take ? TakeAsync(take)
-            : MustAwaitMaster(message) ? HandleWithMasterAsync(message)
-            : new ValueTask<bool>(Handle(message))).ConfigureAwait(false);
+        string reason = await link.ReadAllAsync(EnterAndHandleAsync).ConfigureAwait(false);
         return new SessionEnd(_goodbye || IsDismissed, _goodbye ? "goodbye" : IsDismissed ? "dismissed" : reason);
     }
 

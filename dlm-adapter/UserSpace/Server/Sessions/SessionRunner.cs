@@ -111,6 +111,7 @@ internal sealed class SessionRunner(
                     : await session.RunAsync(connection).ConfigureAwait(false);
             }
 
+            await session.Space.GateQueue.WhenFreeAsync().ConfigureAwait(false); // Many clients may give up on a busy space.
             if (end.Orderly || connection.IsFaulted || session.Process.HasEnded() || !session.TrySuspend())
             {
                 return (end, connection);

@@ -228,6 +228,7 @@ internal sealed class ServedSpaces(
         lock (_gate)
         {
             _joined = [.. _joined, space];
+            SpareThreads.Allow(_joined.Length);
         }
 
         entry.Watch = space.Host.Loss.Token.Register(() => OnEnded(entry, space));

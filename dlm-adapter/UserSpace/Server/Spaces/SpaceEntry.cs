@@ -1,8 +1,13 @@
+using Cluster.Locks.Hosting;
+
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>A lock space from the beginning of its join until it is left, and who uses it.</summary>
 internal sealed class SpaceEntry(string name, bool isOnDemand)
 {
+    // New clients of all lock spaces wait while one is examined, so one that is busy for longer counts as used.
+    private const int GateTimeoutMs = 50;
+
     private int _uses;
     private long _usedAtMs = Environment.TickCount64;
 
@@ -21,26 +26,15 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
 
     public long UsedAtMs => Volatile.Read(ref _usedAtMs);
 
-    public bool IsUnused => Volatile.Read(ref _uses) == 0 && Joining.IsCompletedSuccessfully && Joining.Result.Host.IsUnused;
+    public bool IsUnused => HasNoUserAnd(static host => host.IsUnused);
 
     /// <summary>
     /// True for a working member without a session, lock, orphan or replay to come. It may master other members' locks.
     /// False while the group waits for another member, because the share of one that leaves would then wait too.
     /// </summary>
-    public bool HoldsNothing()
-    {
-        if (Volatile.Read(ref _uses) != 0 || !Joining.IsCompletedSuccessfully)
-        {
-            return false;
-        }
-
-        ServedSpace space = Joining.Result;
-        lock (space.Host.Gate)
-        {
-            return space.Host is { LockCount: 0, IsLeaseHeld: true, Loss.IsLost: false, Replay.TakesReplays: false }
-                and { HasSuspect: false, Core.ServesAllMembers: true };
-        }
-    }
+    public bool HoldsNothing() => HasNoUserAnd(static host =>
+        host is { LockCount: 0, IsLeaseHeld: true, Loss.IsLost: false, Replay.TakesReplays: false }
+            and { HasSuspect: false, Core.ServesAllMembers: true });
 
     public void Touch() => Volatile.Write(ref _usedAtMs, Environment.TickCount64);
 
@@ -51,5 +45,23 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
     {
         Touch();
         Interlocked.Decrement(ref _uses);
+    }
+
+    private bool HasNoUserAnd(Func<LockSpaceHost, bool> condition)
+    {
+        LockSpaceHost? host = Joining.IsCompletedSuccessfully ? Joining.Result.Host : null;
+        if (Volatile.Read(ref _uses) != 0 || host is null || !host.Gate.TryEnter(GateTimeoutMs))
+        {
+            return false;
+        }
+
+        try
+        {
+            return condition(host);
+        }
+        finally
+        {
+            host.Gate.Exit();
+        }
     }
 }
