@@ -10,8 +10,13 @@ internal static class CutSurvey
 {
     /// <param name="silent">For each member that misses acknowledgements, whose they are. No list is empty.</param>
     /// <param name="all">All members.</param>
+    /// <param name="isLasting">
+    /// Whether the misses are more than slow handshakes. If they show no two sides then, both ends of each test all their links.
+    /// Otherwise the few that test theirs would look worse to the cluster than the faulty members.
+    /// </param>
     /// <returns>The links that each member is to test.</returns>
-    public static Dictionary<MemberId, MemberId[]> Plan(SortedDictionary<MemberId, MemberId[]> silent, MemberId[] all)
+    public static Dictionary<MemberId, MemberId[]> Plan(
+        SortedDictionary<MemberId, MemberId[]> silent, MemberId[] all, bool isLasting)
     {
         Dictionary<MemberId, MemberId[]> plan = [];
         Dictionary<MemberId, MemberId[]> sides = [];
@@ -25,7 +30,8 @@ internal static class CutSurvey
                 sides[opposite] = side = SideOf(opposite);
             }
 
-            plan[member] = silent[opposite][0] == member && Misses(member, opposite) ? all : [.. missedBy.Union(side).Order()];
+            bool explores = silent[opposite][0] == member || (isLasting && side.Length == 0);
+            plan[member] = explores && Misses(member, opposite) ? all : [.. missedBy.Union(side).Order()];
         }
 
         return plan;

@@ -21,6 +21,9 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AlarmAfter = TimeSpan.FromMilliseconds(750);
 
+    // A cut with two sides has been surveyed by then.
+    private static readonly TimeSpan SurveyTakes = TimeSpan.FromSeconds(2.5);
+
     // Alarms that arrive within this time are handled together.
     private static readonly TimeSpan MinCheckGap = TimeSpan.FromMilliseconds(100);
 
@@ -34,6 +37,8 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
     private MemberId[] _silent = [];
     private MemberId[] _tested = [];
     private MonotonicTime _checkAt = MonotonicTime.DistantPast;
+    private MonotonicTime? _surveysSince;
+    private bool _isCutLasting;
     private bool _isChanged;
 
     private bool IsMonitor => _monitors.Contains(view.Self);
@@ -122,9 +127,10 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
             .. channel.Active.Where(link => link.Outbox.Count > 0 && HasLasted(link.SilentSince, AlarmAfter, runningSince))
                 .Select(link => link.Peer).Where(IsWatched).Order(),
         ];
-        if (_isChanged || !silent.SequenceEqual(_silent))
+        bool isCutLasting = HasLasted(_surveysSince, SurveyTakes, runningSince);
+        if (_isChanged || isCutLasting != _isCutLasting || !silent.SequenceEqual(_silent))
         {
-            (_silent, _isChanged) = (silent, false);
+            (_silent, _isCutLasting, _isChanged) = (silent, isCutLasting, false);
             _monitors = ChooseMonitors();
             _tested = ChooseTested();
             SendAlarms();
@@ -160,7 +166,8 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
     private void SendAlarms()
     {
         bool isMonitor = IsMonitor;
-        Dictionary<MemberId, MemberId[]> plan = isMonitor ? CutSurvey.Plan(SilentAmongHeard(), view.MemberIds) : [];
+        Dictionary<MemberId, MemberId[]> plan = isMonitor ? CutSurvey.Plan(SilentAmongHeard(), view.MemberIds, _isCutLasting) : [];
+        _surveysSince = plan.Count == 0 ? null : _surveysSince ?? view.Now;
         foreach (MemberId peer in (isMonitor ? _watched : [.. _monitors.Union(_sent.Keys)]).Where(IsHeard))
         {
             LinkAlarm alarm = isMonitor || _monitors.Contains(peer)

@@ -15,6 +15,10 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
     /// <summary>How long the leader must hear both ends: all reports of a cut are in by then, and stale ones gone.</summary>
     internal static readonly TimeSpan Settling = TimeSpan.FromSeconds(3.5);
 
+    // The members of a larger lock space do not test all links, and need this long to find the extent of a cut.
+    private const int MaxMeshMembers = 32;
+    private static readonly TimeSpan s_survey = TimeSpan.FromSeconds(3.5);
+
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
     private SortedDictionary<(uint One, uint Other, bool IsKernel), Age> _ages = [];
@@ -88,7 +92,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
                     Age age = ages[key] = _ages.TryGetValue(key, out Age last)
                         ? new Age(last.Reported + passed, isHeard ? last.Heard + passed : TimeSpan.Zero)
                         : default;
-                    IsCounting |= leads && !IsOver(age);
+                    IsCounting |= leads && !IsOver(age, group);
                 }
             }
         }
@@ -96,9 +100,9 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
         _ages = ages;
     }
 
-    private bool IsDue(CutLink link) => IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer)));
+    private bool IsDue(CutLink link) => IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer)), link.Group);
 
-    private bool IsOver(Age age)
+    private bool IsOver(Age age, GroupRecord group)
     {
         TimeSpan tolerance = settings.Timing.Tolerance;
         if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.RushShortCut))
@@ -106,7 +110,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
             tolerance = TimeSpan.Zero;
         }
 
-        return age.Reported >= tolerance && age.Heard >= Settling;
+        return age.Reported >= tolerance && age.Heard >= Settling + (group.Members.Count > MaxMeshMembers ? s_survey : default);
     }
 
     /// <param name="Reported">For how long the link has been reported, while this node had quorum.</param>

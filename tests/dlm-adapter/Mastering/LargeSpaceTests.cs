@@ -34,17 +34,19 @@ public sealed class LargeSpaceTests
     [InlineData(1, 32)]
     [InlineData(32, 1)]
     [InlineData(10, 23)]
-    public void A_cut_that_spares_the_monitors_is_named_in_full_once_a_request_crosses_it(int near, int far)
+    [InlineData(29, 4, true)]
+    public void A_cut_that_spares_the_monitors_is_named_in_full_once_a_request_crosses_it(int near, int far, bool isApart = false)
     {
         Start(36);
         Run(seconds: 2);
         ulong[] others = [.. _space.Members.Where(member => _space.Sent.Count(sent => sent.From == member) < 35)];
         (ulong[] one, ulong[] other) = (others[..near], others[^far..]);
         bool Passes(ulong from, ulong to) =>
-            !(one.Contains(from) && other.Contains(to)) && !(one.Contains(to) && other.Contains(from));
+            !(one.Contains(from) && other.Contains(to)) && !(one.Contains(to) && other.Contains(from))
+            && !(isApart && from != to && other.Contains(from) && other.Contains(to));
 
         _space.Request(one[^1], _space.NameFor(other[^1]), LockMode.EX);
-        Run(seconds: 6.5, Passes);
+        Run(seconds: isApart ? 8.5 : 6.5, Passes);
 
         Assert.All(_space.Members, member => Assert.Equal(
             _space.Members.Where(peer => !Passes(member, peer)),
