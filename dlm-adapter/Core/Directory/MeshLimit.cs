@@ -19,6 +19,9 @@ internal sealed class MeshLimit(LockSpaceView view)
     /// <summary>The limits of members that are not introduced do not count yet.</summary>
     public bool IsExceeded => view.Members.Count > _greatest;
 
+    /// <summary>The most entries of a testimony that the coordinator relays. All members must agree on it.</summary>
+    public long MaxRelayedEntries => Math.Max(8L * _greatest, view.Peers.Length);
+
     public void BeginGeneration()
     {
         _greater.RemoveAll(each => !view.IsMember(each.Peer));

@@ -114,8 +114,7 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
 
     // Long ones go directly, or the coordinator alone would have to send every name of the lock space to every member.
     private bool IsRelayed(Testimony given) => view.MeshLimit.IsExceeded
-        && given.Mastered.Length + given.Referrals.Length + given.Locks.Count
-            <= Math.Max(view.Options.BatchSize, view.Peers.Length);
+        && given.Mastered.Length + given.Referrals.Length + given.Locks.Count <= view.MeshLimit.MaxRelayedEntries;
 
     private void Learn(Testimony given)
     {

@@ -216,7 +216,7 @@ internal sealed class LockSpaceRecovery(
 
             _barrier.Pass();
             BeginPhase(RecoveryPhase.Locks);
-            unsettled.TellNewMasters();
+            unsettled.TellNewMasters(remastering.UsedTrees());
             remastering.TellMasters();
             _barrier.Reach(_phase);
         }

@@ -20,6 +20,20 @@ internal sealed class Remastering(
 
     public void BeginGeneration() => _kept.Clear();
 
+    /// <summary>The root of each lock of this member.</summary>
+    public IEnumerable<ResourceName> UsedTrees()
+    {
+        for (int place = 0; place < locks.PackedCount; place++)
+        {
+            yield return locks.PackedAt(place).Name;
+        }
+
+        for (LocalLock? local = locks.First; local is not null; local = local.Next)
+        {
+            yield return local.Route.Name;
+        }
+    }
+
     /// <summary>As holder: sends each lock that has lost its master to the new one.</summary>
     public void TellMasters()
     {

@@ -63,7 +63,8 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
     }
 
     /// <summary>A tree's new master may hear of it from a third member only after the first holder has sent its locks.</summary>
-    public void TellNewMasters()
+    /// <param name="used">The trees that this member has locks in. In a large lock space it tells only their masters.</param>
+    public void TellNewMasters(IEnumerable<ResourceName> used)
     {
         if (view.HasFallenBack)
         {
@@ -72,7 +73,7 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
 
         var batches = new MessageBatches<ResourceName>(
             channel, view.Options.BatchSize, static full => new LockMessageBody.Unsettled(full));
-        foreach (ResourceName root in _roots)
+        foreach (ResourceName root in view.MeshLimit.IsExceeded && _roots.Count > 0 ? used.Where(Contains).Distinct() : _roots)
         {
             MemberId master = view.Policy == MasteringPolicy.LowestSlot ? view.Server : directory.MemberFor(root);
             if (master != view.Self)

@@ -68,7 +68,7 @@ public sealed class LargeSpaceSimulationTests
         Action run = simulation == "stalls" ? () => space.RunWithStalls(episodes: 3) : () => space.Run(Steps);
         return Record.Exception(run) is { } broken ? [broken.Message] : [];
 
-        // With small batches, some testimonies are too long to be relayed.
+        // With such a limit, some testimonies are too long to be relayed.
         LockSpaceOptions Adjust(LockSpaceOptions options) =>
             options with { MaxMeshMembers = seed % 7 == 0 ? 2 : 1, BatchSize = seed % 5 < 2 ? 3 : 256, Mutations = mutation };
     }
