@@ -14,8 +14,10 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
     private readonly ConcurrentQueue<Action> _queued = new();
     private int _unfinished;
 
+    public bool IsEmpty => Volatile.Read(ref _unfinished) == 0;
+
     /// <summary>Enters the gate unless it is busy, perhaps ahead of the queue. Waits only while nothing is queued.</summary>
-    public bool TryEnter() => gate.TryEnter(Volatile.Read(ref _unfinished) == 0 ? GateTimeoutMs : 0);
+    public bool TryEnter() => gate.TryEnter(IsEmpty ? GateTimeoutMs : 0);
 
     /// <summary>Queues an action, which must not throw.</summary>
     public void Post(Action action)

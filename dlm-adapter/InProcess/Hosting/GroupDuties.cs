@@ -58,7 +58,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
         lock (host.Gate)
         {
             stalled = host.IsEnded ? Mastering.StalledPeers.None : host.Core.FindStalledPeers();
-            stalled = stalled with { Unreachable = host.Port.UnreachableAmong(stalled.Unreachable) };
+            stalled = stalled with { Unreachable = host.Port.UnreachableAmong(host.IsBehind ? [] : stalled.Unreachable) };
         }
 
         host.GroupMembership.Report(new MemberReport(stalled.Unreachable, stalled.Awaited));

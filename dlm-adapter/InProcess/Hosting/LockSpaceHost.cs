@@ -77,6 +77,9 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
 
     public GateQueue GateQueue { get; }
 
+    /// <inheritdoc cref="MessageReceiver.IsBehind"/>
+    public bool IsBehind => _receiver.IsBehind;
+
     /// <summary>Read under the gate, and given inputs only within <see cref="Step"/>.</summary>
     public LockSpaceCore Core { get; }
 

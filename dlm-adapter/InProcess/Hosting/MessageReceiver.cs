@@ -17,6 +17,7 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, bool sharesLoo
     // Beyond this the newest are dropped, as by a link's own queue: their senders repeat them.
     private const int MaxQueuedBytes = 64 * 1024 * 1024;
     private const int OverheadBytes = 128;
+    private const int LateAfterMs = 1000;
 
     // Read by this thread and not taken yet; all for one host, which is told of its end before another gets anything.
     [ThreadStatic]
@@ -25,10 +26,14 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, bool sharesLoo
     private readonly EarlyMessages _early = new();
     private readonly LogBudget _drops = new(TimeProvider.System);
     private long _queuedBytes;
+    private long _behindUntilMs;
     private int _uncountedDrops;
 
     /// <summary>What is queued meanwhile is sent when no more messages have arrived.</summary>
     public bool IsReceiving { get; private set; }
+
+    /// <summary>Whether answers may be waiting in this member's own queue, so that a peer's silence says nothing.</summary>
+    public bool IsBehind => Environment.TickCount64 < Volatile.Read(ref _behindUntilMs);
 
     MemberId IInboxReader.Id => host.Id;
 
@@ -66,10 +71,18 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, bool sharesLoo
 
     void IMemberPortReceiver.Reconnected(MemberId member)
     {
+        if (sharesLoop && !host.Gate.IsHeldByCurrentThread)
+        {
+            host.GateQueue.Post(Reset); // The link waits for this call, and carries other lock spaces too.
+            return;
+        }
+
         lock (host.Gate)
         {
-            host.Step((host.Core, member), static (s, now) => s.Core.PeerReset(s.member, now));
+            Reset();
         }
+
+        void Reset() => host.Step((host.Core, member), static (s, now) => s.Core.PeerReset(s.member, now));
     }
 
     void IMemberPortReceiver.MembersChanged() => Take(_early.TakeAll());
@@ -125,17 +138,26 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, bool sharesLoo
         if (Volatile.Read(ref _queuedBytes) > MaxQueuedBytes)
         {
             Interlocked.Add(ref _uncountedDrops, messages.Length);
+            NoteBehind();
             return;
         }
 
         long bytes = OverheadBytes + messages.Sum(static message => (long)message.Bytes + OverheadBytes);
         Interlocked.Add(ref _queuedBytes, bytes);
+        long lateAtMs = Environment.TickCount64 + LateAfterMs;
         host.GateQueue.Post(() =>
         {
+            if (Environment.TickCount64 > lateAtMs)
+            {
+                NoteBehind();
+            }
+
             Interlocked.Add(ref _queuedBytes, -bytes); // From here on the gate keeps later messages behind these.
             TakeBatch(messages, flushes: true);
         });
     }
+
+    private void NoteBehind() => Volatile.Write(ref _behindUntilMs, Environment.TickCount64 + LateAfterMs);
 
     private void TakeBatch(ReadOnlySpan<ArrivedMessage> messages, bool flushes)
     {

@@ -70,6 +70,7 @@ internal sealed partial class Session
 
             HolderTicket ticket = Holders.Take(Client.Holder, isRecorded: Record is not null);
             await ticket.Registration.ConfigureAwait(false);
+            await Space.GateQueue.WhenFreeAsync().ConfigureAwait(false);
             lock (Space.Gate)
             {
                 (_ticket, _wasUsed) = (ticket, true);

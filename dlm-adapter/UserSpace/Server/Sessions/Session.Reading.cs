@@ -13,7 +13,7 @@ internal sealed partial class Session
 
     private ValueTask<bool> EnterAndHandleAsync(ClientMessage message)
     {
-        if (MayTakeLong(message) || !Space.GateQueue.TryEnter())
+        if (MayTakeLong(message) || (!Space.GateQueue.IsEmpty && IsTry(message)) || !Space.GateQueue.TryEnter())
         {
             return new ValueTask<bool>(QueueAsync(message));
         }
@@ -27,6 +27,10 @@ internal sealed partial class Session
             Space.Gate.Exit();
         }
     }
+
+    // It would be refused if it overtook another session's release.
+    private static bool IsTry(ClientMessage message) =>
+        ((LockFlags)(message.TakeLock?.Flags ?? message.ConvertLock?.Flags ?? 0)).HasFlag(LockFlags.NoQueue);
 
     private bool MayTakeLong(ClientMessage message) =>
         message.GetOrphans is not null

@@ -294,9 +294,18 @@ internal sealed class ServedSpaces(
     {
         bool isRecovering = membership.Current.Find(entry.Name) is { Phase: not GroupPhase.Ready };
         ServedSpace space = entry.Joining.Result;
-        lock (space.Host.Gate)
+        if (isRecovering || !space.Host.GateQueue.TryEnter())
         {
-            return isRecovering || space.Host.HasSuspect;
+            return true;
+        }
+
+        try
+        {
+            return space.Host.HasSuspect;
+        }
+        finally
+        {
+            space.Host.Gate.Exit();
         }
     }
 
