@@ -8,6 +8,7 @@ internal sealed class DeviceLists(FenceDeviceSet devices, ProberOptions options,
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (ulong Version, FenceTargetList List, long At)> _lists = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (ulong Version, Task Task)> _fetches = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _failedLast = new(StringComparer.Ordinal);
     private bool _hasNews;
 
     /// <summary>Whether a list has been fetched since the last call.</summary>
@@ -47,7 +48,7 @@ internal sealed class DeviceLists(FenceDeviceSet devices, ProberOptions options,
     {
         lock (_lock)
         {
-            if (Of(device, options.ListLasts) is { Failure: FenceFailure.None })
+            if (Of(device, options.ListLasts) is { Failure: FenceFailure.None } && !_failedLast.Contains(device.Name))
             {
                 return Task.CompletedTask;
             }
@@ -106,6 +107,7 @@ internal sealed class DeviceLists(FenceDeviceSet devices, ProberOptions options,
                 {
                     present.Listed = kept;
                     _lists[device] = (configured.Device.Version, kept, time.GetTimestamp());
+                    _ = list.Failure == FenceFailure.None ? _failedLast.Remove(device) : _failedLast.Add(device);
                     _hasNews = true;
                 }
             }

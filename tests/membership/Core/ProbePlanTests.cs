@@ -130,6 +130,26 @@ public class ProbePlanTests
         Assert.Single(Restored().Topology.LevelsOf(_driver.Node(8)));
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(8)]
+    public void A_listed_target_keeps_a_device_that_is_changed_until_it_lists_no_more(byte nodes)
+    {
+        Begin(nodes, isShared: true);
+        _driver.Put(new FenceDeviceConfig { Name = "pdu", Agent = "ipmi", Targets = new() { ListedByDevice = true } });
+        _driver.Report(1, "pdu", "n3");
+
+        foreach (uint limit in (uint[])[2, 3])
+        {
+            _driver.Put(new() { Name = "pdu", Agent = "ipmi", Concurrency = limit, Targets = new() { ListedByDevice = true } });
+            Assert.Single(State.Topology.LevelsOf(_driver.Node(3)));
+            Assert.Single(Restored().Topology.LevelsOf(_driver.Node(3)));
+        }
+
+        _driver.Put(StateDriver.Device("pdu", "n2"));
+        Assert.Empty(State.Topology.LevelsOf(_driver.Node(3)));
+    }
+
     [Fact]
     public void Members_that_have_a_device_in_their_files_take_over_from_those_that_lack_it()
     {

@@ -278,8 +278,14 @@ internal sealed class DeviceRegistry
 
     private void DropPathsOf(string device)
     {
-        _listed.Drop(path => path.Device == device);
-        _paths.Drop(path => path.Device == device).ForEach(path => _context.StaleTargets.Add(path.State.Target));
+        // A changed device stays in the levels of the nodes that it has listed, or their other supply alone would count.
+        bool stillLists = Topology.FindDevice(device) is { Matcher.ListedByDevice: true };
+        _listed.Drop(path => path.Device == device && !stillLists);
+        foreach (PathRecord path in _paths.Drop(path => path.Device == device))
+        {
+            _context.StaleTargets.Add(path.State.Target);
+            NoteListed(path);
+        }
     }
 
     /// <summary>A report has come or gone.</summary>
@@ -287,7 +293,7 @@ internal sealed class DeviceRegistry
     {
         if (Topology.FindDevice(path.Device) is { Matcher.ListedByDevice: true })
         {
-            bool isKept = ProbePlan.Applies(_context.FeatureLevel, _nodes.All.Count) && !_paths.Knows(path.Device, path.Target);
+            bool isKept = _context.FeatureLevel >= FeatureLevels.Tolerance && !_paths.Knows(path.Device, path.Target);
             PathState mark = new() { Device = path.Device, Target = path.State.Target };
             mark.Verdict = isKept ? PathVerdict.PathSound : PathVerdict.PathUnknown;
             _listed.Put(new PathRecord(path.Device, path.Target, NodeId.None, Incarnation.None, mark, 0));
