@@ -20,8 +20,6 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
     // The leader of a large cluster needs its CPU most when a rack has failed.
     private const int MaxEagerDialsUnderRestraint = 8;
 
-    private static int s_eagerDials;
-
     private long _eagerUntilMs = Environment.TickCount64 + EagerMs;
 
     public EndPoint EndPoint => endPoint;
@@ -47,21 +45,18 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
         }
 
         List<Attempt> attempts = [];
-        int eager = IsEager ? 1 : 0;
+        using EagerSlot slot = new(!IsEager ? 0 : restraint is { Applies: true } ? MaxEagerDialsUnderRestraint : MaxEagerDials);
         try
         {
-            int most = restraint is { Applies: true } ? MaxEagerDialsUnderRestraint : MaxEagerDials;
-            bool repeats = Interlocked.Add(ref s_eagerDials, eager) <= most && eager > 0;
-            return await RaceAsync(attempts, repeats, deadline).ConfigureAwait(false);
+            return await RaceAsync(attempts, slot, deadline).ConfigureAwait(false);
         }
         finally
         {
-            Interlocked.Add(ref s_eagerDials, -eager);
             attempts.ForEach(attempt => attempt.Dispose());
         }
     }
 
-    private async Task<Socket> RaceAsync(List<Attempt> attempts, bool repeats, CancellationToken deadline)
+    private async Task<Socket> RaceAsync(List<Attempt> attempts, EagerSlot slot, CancellationToken deadline)
     {
         HashSet<EndPoint> tried = [];
         Task due = Task.CompletedTask;
@@ -87,7 +82,7 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
                 {
                     restrained = restraint.PauseAsync(failedAttempts: 1, deadline);
                 }
-                else if (repeats)
+                else if (slot.TryTake())
                 {
                     // The first attempts stay, for a round trip that is longer than the interval.
                     EndPoint target = attempts[turn++ % attempts.Count].Target;
@@ -118,6 +113,27 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
     private EndPoint[] Targets() => endPoint is not DnsEndPoint name ? [endPoint]
         : IPAddress.TryParse(name.Host, out IPAddress? literal) ? [new IPEndPoint(literal, name.Port)]
         : [.. names.Known(name.Host).Select(address => new IPEndPoint(address, name.Port))];
+
+    /// <summary>One of the process's places for dials that repeat their attempts.</summary>
+    private sealed class EagerSlot(int most) : IDisposable
+    {
+        private static int s_taken;
+
+        private bool _isTaken;
+
+        public bool TryTake()
+        {
+            if (!_isTaken && Interlocked.Increment(ref s_taken) > most)
+            {
+                Interlocked.Decrement(ref s_taken);
+                return false;
+            }
+
+            return _isTaken = true;
+        }
+
+        public void Dispose() => Interlocked.Add(ref s_taken, _isTaken ? -1 : 0);
+    }
 
     private sealed class Attempt : IDisposable
     {

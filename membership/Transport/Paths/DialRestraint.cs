@@ -45,7 +45,10 @@ public sealed class DialRestraint(Func<bool> applies)
     {
         TaskCompletionSource made = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Task lifted = (Interlocked.CompareExchange(ref _lifted, made, null) ?? made).Task;
-        int longestMs = Math.Min(failedAttempts * PausePerFailureMs, LongestPauseMs);
+
+        // A member that probes the peer for the leader must soon notice its return.
+        bool isQuiet = Environment.TickCount64 >= Volatile.Read(ref _quietFromMs);
+        int longestMs = Math.Min(failedAttempts * PausePerFailureMs, isQuiet ? LongestPauseMs : PausePerFailureMs);
         return Holds ? Task.WhenAny(lifted, Task.Delay(Random.Shared.Next(longestMs / 2, longestMs), end)) : Task.CompletedTask;
     }
 }

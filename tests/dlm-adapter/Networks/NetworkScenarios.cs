@@ -7,7 +7,7 @@ internal sealed class NetworkScenarios(TwoNetworks networks, ThreeManagers manag
 {
     private const int Reconnected = 4109;
 
-    // The promise is 2 s. This leaves room for a busy machine, and is less than the 5 s after which TCP gives up by itself.
+    // The promise is 2 s. This leaves room for a busy machine, and is less than the 10 s after which TCP gives up by itself.
     private static readonly TimeSpan s_maxRound = TimeSpan.FromSeconds(3.5);
 
     public static async Task<int> RunAsync(string scenario, string addressing)

@@ -22,7 +22,7 @@ public sealed class DialRestraintTests
             await Task.Delay(50, TestContext.Current.CancellationToken);
         }
 
-        Assert.InRange(Volatile.Read(ref attempts), 1, 12);
+        Assert.InRange(Volatile.Read(ref attempts), 1, 16);
         Receiver receiver = new();
         await using var listener = LinkListener.Start(Ends.Listener, place, receiver);
         restraint.Lift();
