@@ -36,6 +36,9 @@ internal sealed record VoterPlan(
     /// <summary>Whether one voter can take another's seat in one change. Otherwise the one goes first, and the other arrives after.</summary>
     public bool CanSwap { get; init; } = true;
 
+    /// <summary>Whether the newest voter has had the time to connect with all nodes.</summary>
+    public bool IsSettled { get; init; } = true;
+
     private const int FewestVoters = 3;
     private const int FewestVotersOfTwoNodes = 2;
 
@@ -239,7 +242,7 @@ internal sealed record VoterPlan(
     /// <summary>Nothing depends on this change, so it waits until every voter is a member and answers.</summary>
     private ConfigurationChange? Spread()
     {
-        if (!CanSwap || InForce.Learners.Length == 0)
+        if (!CanSwap || !IsSettled || InForce.Learners.Length == 0)
         {
             return null;
         }

@@ -3,20 +3,23 @@ using Cluster.Consensus;
 namespace Cluster.Membership;
 
 /// <summary>Evens out the votes among the <see cref="NodeLabels.FailureDomain"/>s, so that quorum outlasts one of them.</summary>
-internal static class VoterSpread
+public static class VoterSpread
 {
+    /// <summary>The time that a new voter of a large cluster takes for its links, for each node.</summary>
+    public static readonly TimeSpan LinkTimePerNode = TimeSpan.FromMilliseconds(100);
+
     /// <summary>
     /// A voter and a learner with as many votes whose exchange narrows the gap between their domains; the widest gap first. Each
     /// exchange lowers the sum of the squares of the domains' votes, so the exchanges come to an end.
     /// </summary>
     /// <param name="voters">All voters.</param>
-    /// <param name="learners">The learners that could vote now. They are read only if a voter has a domain.</param>
+    /// <param name="learners">The learners that could vote now. They are read only if the voters have domains.</param>
     /// <param name="leader">It keeps its vote, as arbiters do.</param>
-    public static (NodeRecord Voter, NodeRecord Learner)? Next(
+    internal static (NodeRecord Voter, NodeRecord Learner)? Next(
         NodeRecord[] voters, IEnumerable<NodeRecord> learners, NodeId leader)
     {
-        NodeRecord[] movable = [.. voters.Where(voter => voter.Id != leader && !voter.IsArbiter && DomainOf(voter) is not null)];
-        if (movable.Length == 0)
+        // A voter without the label may be in the very domain that seems to have too few.
+        if (Array.Exists(voters, voter => !voter.IsArbiter && DomainOf(voter) is null))
         {
             return null;
         }
@@ -26,7 +29,7 @@ internal static class VoterSpread
         foreach (NodeRecord learner in learners.Where(each => DomainOf(each) is not null)
             .DistinctBy(each => (DomainOf(each), each.Votes)))
         {
-            foreach (NodeRecord voter in movable.Where(each => each.Votes == learner.Votes))
+            foreach (NodeRecord voter in voters.Where(each => each.Id != leader && !each.IsArbiter && each.Votes == learner.Votes))
             {
                 int gap = VotesBeside(voter) - VotesBeside(learner);
                 if (gap > Math.Max(voter.Votes, widest))

@@ -13,6 +13,7 @@ internal sealed class VoterSteward(
     private readonly SortedDictionary<NodeId, (Incarnation Life, MonotonicTime Since)> _absent = [];
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
     private MonotonicTime _wantedSince = MonotonicTime.DistantPast;
+    private MonotonicTime _changedAt = MonotonicTime.DistantPast;
     private ConfigurationChange? _wanted;
 
     /// <summary>Why the engine did not begin the last change that was wanted; empty when it did.</summary>
@@ -43,6 +44,7 @@ internal sealed class VoterSteward(
         {
             log.TryChangeConfiguration(change, now, out _, out string refusal);
             Refusal = refusal;
+            _changedAt = now;
             _lookAgainAt = refusal.Length == 0 ? _lookAgainAt : now + s_pauseAfterRefusal;
         }
     }
@@ -76,6 +78,8 @@ internal sealed class VoterSteward(
         Mutations = mutations,
         HasLostLog = log.HasLostLog,
         CanSwap = log.Has(EngineCapabilities.JointChanges),
+        IsSettled =
+            now > MonotonicTime.Max(_changedAt, log.Status.LeaderSince) + (VoterSpread.LinkTimePerNode * state.Nodes.Count),
     }.Next();
 
     private bool Answers(NodeId node, MonotonicTime now) => log.HeardAt(node) > now - settings.Timing.ElectionTimeoutMin;

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Membership;
 
 namespace Cluster.Runtime.Links;
 
@@ -8,7 +9,7 @@ namespace Cluster.Runtime.Links;
 /// </summary>
 internal sealed class StaggeredLinks
 {
-    private static readonly TimeSpan s_step = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_step = VoterSpread.LinkTimePerNode;
 
     private readonly Dictionary<NodeId, MonotonicTime> _dueAt = [];
     private MonotonicTime _lookAt = MonotonicTime.DistantPast;

@@ -95,7 +95,7 @@ public sealed class LargeClusterTests
         cluster.AddBmcs([.. world.Machines.Keys]);
         string RackOf(uint node) => $"r{(node - 1) * 3 / size}";
 
-        cluster.Commit(world.Machines.Keys.Select(id => new Command
+        void Label(IEnumerable<uint> nodes) => cluster.Commit(nodes.Select(id => new Command
         {
             NodeConfigure = new()
             {
@@ -105,9 +105,16 @@ public sealed class LargeClusterTests
                 Labels = { new Label { Key = NodeLabels.FailureDomain, Value = RackOf(id) } },
             },
         }));
-        world.Run(4 * s_second);
+        TimeSpan exchange = (size * VoterSpread.LinkTimePerNode) + s_second;
+        object unspread = cluster.State.Configuration;
+
+        Label(world.Machines.Keys.Where(id => id != 1));
+        world.Run(exchange);
+        Assert.Same(unspread, cluster.State.Configuration);
+        Label([1]);
+        world.Run(4 * exchange);
         object settled = cluster.State.Configuration;
-        world.Run(2 * s_second);
+        world.Run(exchange);
 
         Assert.Same(settled, cluster.State.Configuration);
         Assert.Equal([2, 2, 3], cluster.State.Voters.CountBy(voter => RackOf(voter.Value)).Select(rack => rack.Value).Order());
