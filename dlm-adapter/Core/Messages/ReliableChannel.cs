@@ -15,7 +15,9 @@ internal sealed class ReliableChannel(LockSpaceView view)
     // Members acknowledge what they get within milliseconds.
     private static readonly TimeSpan SilenceWorthTelling = TimeSpan.FromSeconds(1);
 
+    // Every message looks its link up in the first. The second has the same links, for going through them.
     private readonly Dictionary<MemberId, PeerLink> _links = [];
+    private readonly List<PeerLink> _all = [];
     private readonly List<PeerLink> _active = [];
     private bool _acknowledgesAtOnce;
 
@@ -29,13 +31,14 @@ internal sealed class ReliableChannel(LockSpaceView view)
     /// <summary>Drops the links of departed members, and makes those of new ones.</summary>
     public void BeginGeneration()
     {
-        foreach (PeerLink link in _links.Values.ToArray())
+        foreach (PeerLink link in _all.ToArray())
         {
             // Who has sent something of a later generation is no departed member but one that joins then.
             bool joinsLater = link.Early.TryPeek(out LockMessage early) && early.Generation > view.Generation;
             if (!view.IsMember(link.Peer) && !joinsLater)
             {
                 _links.Remove(link.Peer);
+                _all.Remove(link);
                 _active.Remove(link);
             }
         }
@@ -58,6 +61,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
     /// <summary>Nothing more is sent to these departed members, or taken from them.</summary>
     public void Disconnect(MemberId[] departed)
     {
+        _all.RemoveAll(link => departed.Contains(link.Peer));
         _active.RemoveAll(link => departed.Contains(link.Peer));
         Array.ForEach(departed, peer => _links.Remove(peer));
     }
@@ -65,6 +69,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
     public void Clear()
     {
         _links.Clear();
+        _all.Clear();
         _active.Clear();
     }
 
@@ -254,6 +259,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
     {
         var link = new PeerLink(peer);
         _links.Add(peer, link);
+        _all.Add(link);
         return link;
     }
 
