@@ -36,6 +36,30 @@ public sealed class RecoveryTests
         await victim.DisposeAsync();
     }
 
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task A_large_lock_space_survives_its_coordinator()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        while (cluster.Members.Count < 34)
+        {
+            await cluster.AddAsync();
+            await cluster.UntilReadyAsync();
+        }
+
+        await using TestMember oldest = cluster[0];
+        await oldest.Lock("r", LockMode.PR);
+        HeldLock kept = await cluster[10].Lock("r", LockMode.PR);
+        Task<HeldLock> waiter = cluster[20].Lock("r", LockMode.EX);
+        await cluster.KillAsync(oldest);
+        cluster.Cluster.ProveStopped(oldest.Node);
+        await cluster.UntilReadyAsync();
+
+        Assert.False(waiter.IsCompleted);
+        await kept.UnlockAsync();
+        Assert.True((await Eventually.Ends(waiter, "the waiter's grant")).Token > kept.Token);
+    }
+
     [Fact]
     public async Task A_survivor_keeps_its_lock_when_the_master_dies()
     {
