@@ -3,7 +3,7 @@ using Cluster.Transport;
 namespace Cluster.Locks.Hosting;
 
 /// <summary>
-/// Follows the first handshake of a link that was closed while idle. A large lock space opens all its links at once, and their
+/// Follows the first handshake of a link that was closed while idle. A large lock space may open many links at once, and their
 /// handshakes may wait seconds for the CPU. Reported as a cut, that wait would expel healthy members (L3).
 /// </summary>
 /// <remarks>A handshake begins only after the peer's machine has accepted the connection, so a real cut is not hidden.</remarks>

@@ -21,7 +21,7 @@ internal sealed class NodeChange : MembershipFault
             case 0 or 1:
                 change.Votes = random.Pick<uint>([1, 1, 2, 3]);
                 break;
-            case 2 when world.Members.Count() > world.Plan.Quorum.VotersWanted && !world.Plan.Quorum.TwoNode:
+            case 2 when world.Members.Count > world.Plan.Quorum.VotersWanted && !world.Plan.Quorum.TwoNode:
                 LabelDomains(world, random);
                 return;
             case 2:
