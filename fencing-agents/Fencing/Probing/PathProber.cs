@@ -160,12 +160,12 @@ public sealed class PathProber
     internal bool IsBatched(FencePath path) =>
         _shares?.GetValueOrDefault(path.Device) is { IsBatched: true } share && share.Ranks.ContainsKey(path.Target);
 
-    /// <summary>With shares, few daemons keep a device's list, so the others fetch it when they need a plug.</summary>
+    /// <summary>Fetches a device's list for a plug: with shares few daemons keep it, and after a change none has it.</summary>
     /// <returns>Why the target's plugs are unknown, so that the device must not be called; else null.</returns>
     internal async Task<FenceResult?> RequireListAsync(string name, string target, TimeSpan limit, CancellationToken cancellation)
     {
-        if (_shares is null || _devices.Find(name) is not { TargetsListedByDevice: true } device
-            || device.PlugsOf(target).Count > 0)
+        if (_devices.Find(name) is not { TargetsListedByDevice: true } device || device.PlugsOf(target).Count > 0
+            || (_shares is null && (device.Targets.Contains(target) || _lists.Of(device) is { Failure: FenceFailure.None })))
         {
             return null;
         }
@@ -292,7 +292,7 @@ public sealed class PathProber
                 && await _lists.FetchAsync(device.Name, waits: false, cancellation).ConfigureAwait(false) is not null;
         }
 
-        return (_lists.TakeNews() && _shares is not null) || asked;
+        return _lists.TakeNews() || asked;
     }
 
     private TimeSpan Now => TimeSpan.FromSeconds((double)_time.GetTimestamp() / _time.TimestampFrequency);
@@ -379,7 +379,8 @@ public sealed class PathProber
 
     private async Task<PathFinding?> ProbeAsync(FencePath path, bool waits, CancellationToken cancellation)
     {
-        var unlisted = await RequireListAsync(path.Device, path.Target, _options.Deadline, cancellation).ConfigureAwait(false);
+        var unlisted = _shares is null ? null
+            : await RequireListAsync(path.Device, path.Target, _options.Deadline, cancellation).ConfigureAwait(false);
         if (_devices.Configured(path.Device) is not { } found)
         {
             return null;

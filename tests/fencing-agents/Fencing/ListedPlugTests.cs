@@ -45,6 +45,19 @@ public sealed class ListedPlugTests
         Assert.Equal(expected == Refused, finding!.Probe.Failure == FenceFailure.Configuration);
     }
 
+    [Fact]
+    public async Task An_attempt_fetches_the_list_that_a_small_cluster_does_not_have_yet()
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        await using var set = new FenceDeviceSet(new FenceAgentRegistry([new Pdu("n1.a n1.b")]), new SecretSource("/"));
+        set.Apply([new FenceDevice("pdu", "test", [], new Dictionary<string, string>()) { TargetsListedByDevice = true }]);
+        var prober = new PathProber(set, new ProberOptions(), TimeProvider.System);
+
+        Assert.Null(await prober.RequireListAsync("pdu", "n1", TimeSpan.FromSeconds(60), cancellation));
+
+        Assert.Equal(["n1.a", "n1.b"], set.Configured("pdu")!.PlugsOf("n1", [new FenceNode("n1")]).Plugs);
+    }
+
     private sealed class Pdu(string listed) : IFenceAgentFactory, IFenceAgent
     {
         public List<string> Calls { get; } = [];

@@ -148,6 +148,11 @@ public class ProbePlanTests
 
         _driver.Put(StateDriver.Device("pdu", "n2"));
         Assert.Empty(State.Topology.LevelsOf(_driver.Node(3)));
+
+        // This target was only named.
+        _driver.Report(1, "pdu", "n2");
+        _driver.Put(new FenceDeviceConfig { Name = "pdu", Agent = "ipmi", Targets = new() { ListedByDevice = true } });
+        Assert.Empty(State.Topology.LevelsOf(_driver.Node(2)));
     }
 
     [Fact]

@@ -72,7 +72,7 @@ internal sealed class DeviceRegistry
         if (present is not null)
         {
             Trust.Carry(present, Topology.FindDevice(device.Name));
-            DropPathsOfFormerVersion(device.Name);
+            DropPathsOfFormerVersion(present);
         }
 
         EmitDevices(device.Name, removed: false, change.Who);
@@ -109,7 +109,7 @@ internal sealed class DeviceRegistry
 
         Topology.Remove(present.Name);
         Trust.Carry(present, null);
-        DropPathsOf(present.Name);
+        DropPathsOf(present);
         EmitDevices(present.Name, removed: true, change.Who);
         return _context.Accepted(_context.Index.Value);
     }
@@ -266,7 +266,7 @@ internal sealed class DeviceRegistry
         Readiness.Derive();
     }
 
-    private void DropPathsOfFormerVersion(string device)
+    private void DropPathsOfFormerVersion(FenceDeviceRecord device)
     {
         if (Mutants.IsOn(_context.Mutations, MembershipMutations.CountStalePaths))
         {
@@ -276,16 +276,22 @@ internal sealed class DeviceRegistry
         DropPathsOf(device);
     }
 
-    private void DropPathsOf(string device)
+    private void DropPathsOf(FenceDeviceRecord former)
     {
-        // A changed device stays in the levels of the nodes that it has listed, or their other supply alone would count.
-        bool stillLists = Topology.FindDevice(device) is { Matcher.ListedByDevice: true };
-        _listed.Drop(path => path.Device == device && !stillLists);
-        foreach (PathRecord path in _paths.Drop(path => path.Device == device))
+        _listed.Drop(path => path.Device == former.Name && !StaysListed(path));
+        foreach (PathRecord path in _paths.Drop(path => path.Device == former.Name))
         {
             _context.StaleTargets.Add(path.State.Target);
-            NoteListed(path);
+            if (StaysListed(path))
+            {
+                NoteListed(path);
+            }
         }
+
+        // A changed device stays in the levels of the nodes that it has listed, or their other supply alone would count.
+        bool StaysListed(PathRecord path) =>
+            former.Matcher.ListedByDevice && Topology.FindDevice(former.Name) is { Matcher.ListedByDevice: true }
+            && _nodes.Find(path.Target) is { } target && former.Matcher.Match(target) == TargetMatch.None;
     }
 
     /// <summary>A report has come or gone.</summary>
