@@ -166,7 +166,8 @@ internal sealed class Heartbeats(LockSpaceView view, ReliableChannel channel)
     private void SendAlarms()
     {
         bool isMonitor = IsMonitor;
-        Dictionary<MemberId, MemberId[]> plan = isMonitor ? CutSurvey.Plan(SilentAmongHeard(), view.MemberIds, _isCutLasting) : [];
+        Dictionary<MemberId, MemberId[]> plan =
+            isMonitor ? CutSurvey.Plan(SilentAmongHeard(), view.MemberIds, _isCutLasting) : [];
         _surveysSince = plan.Count == 0 ? null : _surveysSince ?? view.Now;
         foreach (MemberId peer in (isMonitor ? _watched : [.. _monitors.Union(_sent.Keys)]).Where(IsHeard))
         {

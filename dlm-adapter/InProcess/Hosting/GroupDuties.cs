@@ -26,6 +26,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
     private readonly TaskCompletionSource _outOfGroup = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _loops = Task.CompletedTask;
     private volatile NodeId[] _suspects = [];
+    private IReadOnlyList<MemberId> _unreachable = [];
     private int _disposed;
 
     /// <summary>The nodes that are suspect.</summary>
@@ -58,7 +59,9 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
         lock (host.Gate)
         {
             stalled = host.IsEnded ? Mastering.StalledPeers.None : host.Core.FindStalledPeers();
-            stalled = stalled with { Unreachable = host.Port.UnreachableAmong(host.IsBehind ? [] : stalled.Unreachable) };
+            _unreachable = host.Port.UnreachableAmong(
+                host.IsBehind ? [.. stalled.Unreachable.Intersect(_unreachable)] : stalled.Unreachable);
+            stalled = stalled with { Unreachable = _unreachable };
         }
 
         host.GroupMembership.Report(new MemberReport(stalled.Unreachable, stalled.Awaited));

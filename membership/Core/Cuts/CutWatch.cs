@@ -26,6 +26,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
     private LogIndex _countedAt;
     private PenaltyTurn? _turn;
     private uint[] _losers = [];
+    private bool _isSurveyed;
 
     /// <summary>Whether a count runs that has not reached its end.</summary>
     public bool IsCounting { get; private set; }
@@ -79,6 +80,9 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
         _countedAt = state.AppliedIndex;
         SortedDictionary<(uint One, uint Other, bool IsKernel), Age> ages = [];
         IsCounting = false;
+
+        // The sides are chosen from the links of all groups, so all wait.
+        _isSurveyed = state.Groups.Any(group => group.Members.Count > MaxMeshMembers && CutSides.Complaints(group).Any());
         foreach (GroupRecord group in state.Groups)
         {
             foreach ((GroupMemberRecord from, GroupMemberRecord to) in CutSides.Complaints(group))
@@ -92,7 +96,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
                     Age age = ages[key] = _ages.TryGetValue(key, out Age last)
                         ? new Age(last.Reported + passed, isHeard ? last.Heard + passed : TimeSpan.Zero)
                         : default;
-                    IsCounting |= leads && !IsOver(age, group);
+                    IsCounting |= leads && !IsOver(age);
                 }
             }
         }
@@ -100,9 +104,9 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
         _ages = ages;
     }
 
-    private bool IsDue(CutLink link) => IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer)), link.Group);
+    private bool IsDue(CutLink link) => IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer)));
 
-    private bool IsOver(Age age, GroupRecord group)
+    private bool IsOver(Age age)
     {
         TimeSpan tolerance = settings.Timing.Tolerance;
         if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.RushShortCut))
@@ -110,7 +114,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
             tolerance = TimeSpan.Zero;
         }
 
-        return age.Reported >= tolerance && age.Heard >= Settling + (group.Members.Count > MaxMeshMembers ? s_survey : default);
+        return age.Reported >= tolerance && age.Heard >= Settling + (_isSurveyed ? s_survey : default);
     }
 
     /// <param name="Reported">For how long the link has been reported, while this node had quorum.</param>
