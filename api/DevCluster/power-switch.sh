@@ -2,28 +2,18 @@
 # The power switch behind one node's BMC. "power-switch get power" prints power:1 or power:0, "power-switch set power 0|1" switches.
 # A node is a process group (its number is in the file pgid beside this script); zombies are dead. What it did stands in the file power.done:
 # an order that comes twice, as a BMC is asked again when it is slow, is done once.
-# A reading starts no further process: a hundred BMCs may share the machine with their nodes.
+# A reading of a running node starts no further process: a hundred BMCs may share the machine with their nodes.
 case $0 in /*) here=${0%/*} ;; *) here=$(cd "$(dirname "$0")" && pwd) ;; esac
 
-# in_group GROUP STAT...
-in_group() {
-  local group=$1 stat line
-  shift
-  for stat; do
-    { read -r line <"$stat"; } 2>/dev/null || continue
-    set -- ${line##*) }
-    [ "$3" = "$group" ] && [ "$1" != Z ] && [ "$1" != X ] && return 0
-  done
-  return 1
-}
-
 alive() {
-  local group
+  local group line member
   [ -f "$here/pgid" ] || return 1
   group=$(<"$here/pgid")
   kill -0 -- "-$group" 2>/dev/null || return 1
   # The boot script leads the group. Mostly it lives when anything does, and a BMC that has to look at every process of a busy machine answers too late.
-  in_group "$group" "/proc/$group/stat" || in_group "$group" /proc/[0-9]*/stat
+  member="[)] [^ZX] [0-9]+ $group "
+  { read -r line <"/proc/$group/stat"; } 2>/dev/null && [[ $line =~ $member ]] && return 0
+  grep -qsE "$member" /proc/[0-9]*/stat
 }
 
 case "$1 $2 $3" in
