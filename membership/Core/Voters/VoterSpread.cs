@@ -24,12 +24,13 @@ public static class VoterSpread
             return null;
         }
 
+        NodeRecord[] movable = Array.FindAll(voters, voter => voter.Id != leader && !voter.IsArbiter);
         (NodeRecord, NodeRecord)? best = null;
         int widest = 0;
         foreach (NodeRecord learner in learners.Where(each => DomainOf(each) is not null)
             .DistinctBy(each => (DomainOf(each), each.Votes)))
         {
-            foreach (NodeRecord voter in voters.Where(each => each.Id != leader && !each.IsArbiter && each.Votes == learner.Votes))
+            foreach (NodeRecord voter in movable.Where(each => each.Votes == learner.Votes))
             {
                 int gap = VotesBeside(voter) - VotesBeside(learner);
                 if (gap > Math.Max(voter.Votes, widest))
