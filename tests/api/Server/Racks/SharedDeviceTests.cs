@@ -109,6 +109,7 @@ public sealed class SharedDeviceTests : IAsyncDisposable
     public async Task A_view_copies_only_the_nodes_that_have_changed()
     {
         await StartAsync();
+        await _rack.UntilAsync(state => state.Nodes.All(node => node.Identities.Count > 0), "the nodes' first reports");
         FencingView before = await ViewAsync();
         NodeConfigure change = new() { Node = 5, Who = "operator", SetLabels = true };
         change.Labels.Add(new Label { Key = "rack", Value = "b" });
