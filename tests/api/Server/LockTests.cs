@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
 using Cluster.Api.Server.Tests.Support;
@@ -114,7 +115,7 @@ public sealed class LockTests
     [Fact]
     public async Task Orphans_are_given_up_where_they_are_kept()
     {
-        List<string> asked = [];
+        ConcurrentBag<string> asked = [];
         await using ApiFixture api = await StartAsync((member, text) =>
         {
             LockQuestion order = LockQuestion.Parse(text);

@@ -43,7 +43,7 @@ public sealed class RedialTests
         await Eventually.Holds(() => link.Unacknowledged(LinkPriority.Bulk) is null, "the connection to be idle");
 
         relay.DropPackets();
-        await Task.Delay(TimeSpan.FromSeconds(7), TestContext.Current.CancellationToken);
+        Thread.Sleep(TimeSpan.FromSeconds(7)); // A busy thread pool could end a delay after the kernel's limit of 10 s.
         relay.CarryAgain();
 
         Assert.Null(link.StatusOf(LinkPriority.Bulk).LastError);

@@ -14,6 +14,8 @@ internal sealed partial class FakeCluster
 
     public long ToleranceMs { get; set; } = 6000;
 
+    public MembershipTiming Timing { get; set; } = MembershipTiming.Lan;
+
     public NodeCondition Condition { get; set; } = new();
 
     public MachineReadings Readings { get; set; } = new();
@@ -49,14 +51,14 @@ internal sealed partial class FakeCluster
 
     public Task<(string Node, MachineReadings Readings, MembershipTiming Timing)> ReadMachineAsync(
         CancellationToken cancellation) =>
-        Task.FromResult((Self, Readings, MembershipTiming.Lan with { Tolerance = TimeSpan.FromMilliseconds(ToleranceMs) }));
+        Task.FromResult((Self, Readings, Timing with { Tolerance = TimeSpan.FromMilliseconds(ToleranceMs) }));
 
     private LocalFacts Facts() => new()
     {
         Now = DateTime.UtcNow,
-        Timing = MembershipTiming.Lan,
+        Timing = Timing,
         SinceQuorum = SinceLeader,
-        Peers = Nodes.DistinctBy(node => node.Id).ToDictionary(
+        Peers = Nodes.ToArray().DistinctBy(node => node.Id).ToDictionary(
             node => node.Id,
             node => Peers.GetValueOrDefault(node.Id)
                 ?? Link(node.Id, Quorate && node is { State: NodeState.Up, Suspect: null } ? TimeSpan.Zero : null)),

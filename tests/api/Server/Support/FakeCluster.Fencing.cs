@@ -36,7 +36,7 @@ internal sealed partial class FakeCluster
                 IsReplicated = true,
                 Devices = [.. Devices.Values],
                 Topology = Topology,
-                Targets = [.. Nodes.Select(Target)],
+                Targets = [.. Nodes.ToArray().Select(Target)],
                 ProbeEvery = TimeSpan.FromMinutes(1),
                 Tries = 1,
             });

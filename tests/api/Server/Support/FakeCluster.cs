@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
@@ -14,6 +15,7 @@ namespace Cluster.Api.Server.Tests.Support;
 /// <summary>A cluster of three nodes whose documents the test arranges. Counts what it is asked to change.</summary>
 internal sealed partial class FakeCluster : ICluster
 {
+    private readonly ConcurrentQueue<Command> _commands = new();
     private readonly Lock _gate = new();
     private readonly List<ClusterEvent> _events = [];
     private List<FenceOperationDocument> _operations = [];
@@ -91,7 +93,7 @@ internal sealed partial class FakeCluster : ICluster
     public bool HidesTokensOnce { get => _hidesTokens; set => _hidesTokens = value; }
 
     /// <summary>Every command that was handed in.</summary>
-    public List<Command> Commands { get; } = [];
+    public List<Command> Commands => [.. _commands.ToArray()];
 
     public int Submitted => Volatile.Read(ref _submitted);
 
@@ -106,7 +108,7 @@ internal sealed partial class FakeCluster : ICluster
         }
     }
 
-    private NodeNumbers Numbers => new([.. Nodes.Select(node => (new NodeId(node.Id), node.Name))]);
+    private NodeNumbers Numbers => new([.. Nodes.ToArray().Select(node => (new NodeId(node.Id), node.Name))]);
 
     public static NodeDocument Node(uint id, string name, NodeState state, params int[] levels) => new()
     {
@@ -310,11 +312,7 @@ internal sealed partial class FakeCluster : ICluster
     public Task<CommandOutcome> SubmitAsync(Command command, CancellationToken cancellation)
     {
         Interlocked.Increment(ref _submitted);
-        lock (_gate)
-        {
-            Commands.Add(command);
-        }
-
+        _commands.Enqueue(command);
         return OnSubmit is { } answer ? answer(command, cancellation) : Task.FromResult(Apply(command));
     }
 
