@@ -49,7 +49,11 @@ internal static class PresentView
         }
 
         PeerLinkStatus? link = facts.Peers.GetValueOrDefault(node.Id);
-        return link?.SilentFor <= MaxSilence(view.Quorum, facts) ? Lasting(ContactKind.Direct, link!.HeardFor)
+
+        // A lease can be shorter than the limit, and the silence that made a node suspect is no contact.
+        bool isDirect = link?.SilentFor <= MaxSilence(view.Quorum, facts)
+            && (node.Suspect is null || link.SilentFor < facts.Timing.Lease);
+        return isDirect ? Lasting(ContactKind.Direct, link!.HeardFor)
             : IsHeardByLeader(node, view, link) ? new NodeContactDocument(ContactKind.ViaLeader)
             : Lasting(ContactKind.None, Silence(node, link, facts));
 

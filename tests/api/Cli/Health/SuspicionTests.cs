@@ -62,6 +62,17 @@ public sealed class SuspicionTests
         Assert.Equal((2, _cluster.Nodes[1].Suspect!.Since), (seen.Quorum.VotesUp, seen.Nodes[1].Contact!.Since));
     }
 
+    [Theory]
+    [InlineData(4500, ContactKind.None)]
+    [InlineData(200, ContactKind.Direct)]
+    public async Task It_counts_as_heard_only_after_a_message_within_a_lease(int silentMs, ContactKind expected)
+    {
+        _cluster.Timing = Membership.MembershipTiming.Wan;
+        _cluster.Peers[2] = FakeCluster.Link(2, TimeSpan.FromMilliseconds(silentMs));
+
+        Assert.Equal(expected, (await _cluster.ReadAsync(default)).Nodes[1].Contact!.Kind);
+    }
+
     [Fact]
     public async Task It_is_up_for_programs_and_suspect_for_operators_and_is_not_asked()
     {
