@@ -28,6 +28,8 @@ public sealed class WayOutTests
         NodeDefinition n1 = cluster.Nodes[0];
         cluster.Nodes[1].Power.Off();
 
+        // A leader that has stepped down counts as quorate for the rest of its lease.
+        await cluster.UntilAsync("the lease of n1 has expired", [n1], seen => !seen.Quorum.Lease.Held);
         await AdvisedAsync(cluster, n1, "confirm");
         await RefusedAsync(n1, "clusterctl confirm n2", "quorum", "assemble", "--force", "--yes");
         await RunningCluster.CtlAsync(n1, [.. await AdvisedAsync(cluster, n1, "confirm"), "--yes"]);

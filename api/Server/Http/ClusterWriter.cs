@@ -56,7 +56,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
             ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
             throw IsDry
                 ? NotNewest(what)
-                : Problems.NotCommitted(what, now.Quorum.Quorate);
+                : NotCommitted(what, now);
         }
 
         return outcome.Accepted ? outcome : throw Problems.Refused(what, outcome);
@@ -115,12 +115,15 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
 
             if (Stopwatch.GetElapsedTime(started) > limits.CommitWait)
             {
-                throw Problems.NotCommitted(what, now.Quorum.Quorate);
+                throw NotCommitted(what, now);
             }
 
             await Task.Delay(limits.LeaderPoll, cancellation).ConfigureAwait(false);
         }
     }
+
+    private static ProblemException NotCommitted(string what, ClusterDocument now) =>
+        Problems.NotCommitted(what, now.Quorum.Quorate, NoQuorumAdvice.RemedyIn(now));
 
     private static ProblemException NotNewest(string what) => Problems.NoQuorum(what, "no majority confirmed in time that this node's state is up to date");
 

@@ -139,10 +139,11 @@ internal static class Problems
         RetryAfterSeconds = 2,
     };
 
-    public static ProblemException NotCommitted(string what, bool quorate) => new(
+    public static ProblemException NotCommitted(string what, bool quorate, string? remedy) => new(
         quorate ? ProblemKinds.NotCommitted : ProblemKinds.NoQuorum,
         $"{what} was not committed in time{(quorate ? "" : ": this node has lost quorum")}. "
-            + "It may still take effect: retry with the same Idempotency-Key, which prevents a duplicate, or check the state first.")
+            + "It may still take effect: retry with the same Idempotency-Key, which prevents a duplicate, or check the state first."
+            + (remedy is null ? "" : $" {remedy}"))
     {
         RetryAfterSeconds = 2,
     };

@@ -155,7 +155,9 @@ public sealed class WritingTests
             throw new InvalidOperationException("never comes here");
         };
         JsonElement problem = await ApiFixture.AssertProblemAsync(await api.PostAsync("/v1/nodes/n3/fence", Body), 503, type);
-        Assert.Contains("may still take effect", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        string detail = problem.GetProperty("detail").GetString()!;
+        Assert.Contains("may still take effect", detail, StringComparison.Ordinal);
+        Assert.Equal(!quorateAfter, detail.Contains("run clusterd and reach each other", StringComparison.Ordinal));
     }
 
     [Fact]
