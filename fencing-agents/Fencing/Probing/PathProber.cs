@@ -164,18 +164,17 @@ public sealed class PathProber
     /// <returns>Why the target's plugs are unknown, so that the device must not be called; else null.</returns>
     internal async Task<FenceResult?> RequireListAsync(string name, string target, TimeSpan limit, CancellationToken cancellation)
     {
-        if (_devices.Find(name) is not { TargetsListedByDevice: true } device || device.PlugsOf(target).Count > 0
-            || (_shares is null && (device.Targets.Contains(target) || _lists.Of(device) is { Failure: FenceFailure.None })))
+        if (_devices.Find(name) is not { TargetsListedByDevice: true } device || device.PlugsOf(target).Count > 0)
         {
             return null;
         }
 
-        await _lists.AwaitAsync(device, limit, cancellation).ConfigureAwait(false);
-        return _devices.Configured(name) switch
+        return await _lists.AwaitAsync(name, limit, cancellation).ConfigureAwait(false) switch
         {
-            { Trouble: not null } or { Listed.Failure: FenceFailure.None } => null,
-            { Listed: { } list } when list.Detail == FenceTargetList.Unsupported.Detail => null,
-            { Listed: { } list } => FenceResult.Failed(list.Failure, list.Detail),
+            _ when _devices.Configured(name) is { Trouble: not null } => null,
+            { Failure: FenceFailure.None } => null,
+            { } when _lists.Of(device)?.Detail == FenceTargetList.Unsupported.Detail => null,
+            { } list => FenceResult.Failed(list.Failure, list.Detail),
             _ => FenceResult.Failed(
                 FenceFailure.Unreachable, $"Fence device '{name}' did not list its targets in time. Check it."),
         };
@@ -379,8 +378,7 @@ public sealed class PathProber
 
     private async Task<PathFinding?> ProbeAsync(FencePath path, bool waits, CancellationToken cancellation)
     {
-        var unlisted = _shares is null ? null
-            : await RequireListAsync(path.Device, path.Target, _options.Deadline, cancellation).ConfigureAwait(false);
+        var unlisted = await RequireListAsync(path.Device, path.Target, _options.Deadline, cancellation).ConfigureAwait(false);
         if (_devices.Configured(path.Device) is not { } found)
         {
             return null;

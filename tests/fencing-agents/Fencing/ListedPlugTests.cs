@@ -45,12 +45,14 @@ public sealed class ListedPlugTests
         Assert.Equal(expected == Refused, finding!.Probe.Failure == FenceFailure.Configuration);
     }
 
-    [Fact]
-    public async Task An_attempt_fetches_the_list_that_a_small_cluster_does_not_have_yet()
+    [Theory]
+    [InlineData("n1")]
+    [InlineData("n2")]
+    public async Task An_attempt_fetches_the_list_that_a_small_cluster_does_not_have_yet(string named)
     {
         var cancellation = TestContext.Current.CancellationToken;
         await using var set = new FenceDeviceSet(new FenceAgentRegistry([new Pdu("n1.a n1.b")]), new SecretSource("/"));
-        set.Apply([new FenceDevice("pdu", "test", [], new Dictionary<string, string>()) { TargetsListedByDevice = true }]);
+        set.Apply([new FenceDevice("pdu", "test", [named], new Dictionary<string, string>()) { TargetsListedByDevice = true }]);
         var prober = new PathProber(set, new ProberOptions(), TimeProvider.System);
 
         Assert.Null(await prober.RequireListAsync("pdu", "n1", TimeSpan.FromSeconds(60), cancellation));
@@ -58,9 +60,73 @@ public sealed class ListedPlugTests
         Assert.Equal(["n1.a", "n1.b"], set.Configured("pdu")!.PlugsOf("n1", [new FenceNode("n1")]).Plugs);
     }
 
+    [Fact]
+    public async Task A_list_that_can_t_be_renewed_is_used_for_three_minutes_and_then_fetched_again()
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        var (pdu, clock) = (new Pdu("n1.a"), new SkippingClock());
+        await using var set = new FenceDeviceSet(new FenceAgentRegistry([pdu]), new SecretSource("/"));
+        set.Apply([new FenceDevice("pdu", "test", [], new Dictionary<string, string>()) { TargetsListedByDevice = true }]);
+        var prober = new PathProber(set, new ProberOptions(), clock);
+        prober.Know("self", [new FenceNode("n1")], 3);
+        await prober.RefreshListsAsync(cancellation);
+
+        pdu.Answer = Task.FromResult(new FenceTargetList([], FenceFailure.Unreachable, "no list"));
+        foreach (var refusal in new[] { null, null, "no list" })
+        {
+            clock.Minutes++;
+            await prober.RefreshListsAsync(cancellation);
+            Assert.Equal(refusal, (await RequireAsync())?.Detail);
+        }
+
+        Assert.Equal(FenceFailure.Unreachable, (await prober.ProbeAsync("pdu", "n1", cancellation))!.Probe.Failure);
+        pdu.Answer = Task.FromResult(new FenceTargetList([new FenceTarget("n1.b", "", PowerState.On)], FenceFailure.None, ""));
+        Assert.Null(await RequireAsync());
+        Assert.Equal(["n1.b"], set.Configured("pdu")!.PlugsOf("n1", [new FenceNode("n1")]).Plugs);
+
+        Task<FenceResult?> RequireAsync() => prober.RequireListAsync("pdu", "n1", TimeSpan.FromSeconds(60), cancellation);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_usable_list_spares_attempts_a_hung_renewal_and_further_refused_logins(bool hangs)
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        var (pdu, clock) = (new Pdu("n1.a"), new SkippingClock());
+        await using var set = new FenceDeviceSet(new FenceAgentRegistry([pdu]), new SecretSource("/"));
+        set.Apply([new FenceDevice("pdu", "test", [], new Dictionary<string, string>()) { TargetsListedByDevice = true }]);
+        var prober = new PathProber(set, new ProberOptions { Deadline = TimeSpan.FromHours(1) }, clock);
+        await prober.RefreshListsAsync(cancellation);
+        var hung = new TaskCompletionSource<FenceTargetList>();
+        var refused = new FenceTargetList([], FenceFailure.Authentication, "refused");
+        pdu.Answer = hangs ? hung.Task : Task.FromResult(refused);
+        clock.Minutes++;
+
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            Assert.Null(await prober.RequireListAsync("pdu", "n1", TimeSpan.FromHours(1), cancellation)
+                .WaitAsync(TimeSpan.FromSeconds(30), cancellation));
+        }
+
+        Assert.InRange(pdu.Lists, 1, 2);
+        hung.SetResult(refused);
+    }
+
+    private sealed class SkippingClock : TimeProvider
+    {
+        public int Minutes { get; set; }
+
+        public override long GetTimestamp() => base.GetTimestamp() + (Minutes * 60 * TimestampFrequency);
+    }
+
     private sealed class Pdu(string listed) : IFenceAgentFactory, IFenceAgent
     {
         public List<string> Calls { get; } = [];
+
+        public Task<FenceTargetList>? Answer { get; set; }
+
+        public int Lists { get; private set; }
 
         public string AgentType => "test";
 
@@ -75,9 +141,12 @@ public sealed class ListedPlugTests
                 request.Action == FenceAction.Off ? FenceResult.ObservedOff("off") : FenceResult.Done(PowerState.On, "on"));
         }
 
-        public Task<FenceTargetList> ListAsync(TimeSpan deadline, CancellationToken cancellation) => Task.FromResult(
-            new FenceTargetList(
+        public Task<FenceTargetList> ListAsync(TimeSpan deadline, CancellationToken cancellation)
+        {
+            Lists++;
+            return Answer ?? Task.FromResult(new FenceTargetList(
                 [.. listed.Split(' ').Select(plug => new FenceTarget(plug, "", PowerState.On))], FenceFailure.None, ""));
+        }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

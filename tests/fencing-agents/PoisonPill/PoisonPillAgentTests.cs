@@ -320,6 +320,18 @@ public sealed class PoisonPillAgentTests
         Assert.Equal("n2", Assert.Single((await agent.ListAsync(TimeSpan.FromSeconds(5), CancellationToken.None)).Targets).Plug);
     }
 
+    [Fact]
+    public async Task Any_majority_of_the_devices_lists_the_nodes()
+    {
+        var world = new PillWorld(3);
+        using PillWatcher watcher = Ready(world);
+        IFenceAgent agent = world.Agent();
+        world.Disks[0].IsLost = true;
+        Assert.Equal("n2", Assert.Single((await agent.ListAsync(TimeSpan.FromSeconds(30), CancellationToken.None)).Targets).Plug);
+        world.Disks[1].IsLost = true;
+        Assert.Equal(FenceFailure.Unreachable, (await agent.ListAsync(TimeSpan.FromSeconds(30), CancellationToken.None)).Failure);
+    }
+
     [Theory]
     [InlineData("", "devices")]
     [InlineData("sda", "devices")]

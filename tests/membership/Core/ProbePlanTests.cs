@@ -149,10 +149,10 @@ public class ProbePlanTests
         _driver.Put(StateDriver.Device("pdu", "n2"));
         Assert.Empty(State.Topology.LevelsOf(_driver.Node(3)));
 
-        // This target was only named.
+        // A named target may be on the list that the device has not given yet.
         _driver.Report(1, "pdu", "n2");
         _driver.Put(new FenceDeviceConfig { Name = "pdu", Agent = "ipmi", Targets = new() { ListedByDevice = true } });
-        Assert.Empty(State.Topology.LevelsOf(_driver.Node(2)));
+        Assert.Single(State.Topology.LevelsOf(_driver.Node(2)));
     }
 
     [Fact]

@@ -46,21 +46,8 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
     }
 
     /// <inheritdoc />
-    public Task<FenceTargetList> ListAsync(TimeSpan deadline, CancellationToken cancellation) => Task.Run(
-        () =>
-        {
-            try
-            {
-                using var device = PillDevice.Open(open(options.Devices[0]), cluster);
-                return new FenceTargetList(
-                    [.. device.ReadOwners().Where(owner => owner.Name.Length > 0).Select(owner => new FenceTarget(owner.Name, "", PowerState.Unknown))], FenceFailure.None, "");
-            }
-            catch (Exception error) when (error is IOException or PoisonPillException)
-            {
-                return new FenceTargetList([], error is IOException ? FenceFailure.Unreachable : FenceFailure.Configuration, error.Message);
-            }
-        },
-        cancellation).WaitAsync(deadline, time, cancellation);
+    public Task<FenceTargetList> ListAsync(TimeSpan deadline, CancellationToken cancellation) =>
+        ListMajorityAsync().WaitAsync(deadline, time, cancellation);
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
@@ -72,6 +59,38 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
 
     private static FenceResult Of(FenceProbe probe) =>
         probe.IsSound ? FenceResult.Done(PowerState.Unknown, probe.Detail) : FenceResult.Failed(probe.Failure, probe.Detail);
+
+    /// <summary>A node that can be fenced is registered on a majority of the devices, so any majority names it.</summary>
+    private async Task<FenceTargetList> ListMajorityAsync()
+    {
+        var reads = options.Devices.Select(path => Task.Factory.StartNew(
+            () => ListOf(path), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+        var lists = new List<FenceTargetList>();
+        await foreach (var read in Task.WhenEach(reads).ConfigureAwait(false))
+        {
+            lists.Add(await read.ConfigureAwait(false));
+            if (lists.Count(list => list.Failure == FenceFailure.None) >= Majority)
+            {
+                return new FenceTargetList([.. lists.SelectMany(list => list.Targets).DistinctBy(target => target.Plug)], FenceFailure.None, "");
+            }
+        }
+
+        return lists.First(list => list.Failure != FenceFailure.None);
+    }
+
+    private FenceTargetList ListOf(string path)
+    {
+        try
+        {
+            using var device = PillDevice.Open(open(path), cluster);
+            return new FenceTargetList(
+                [.. device.ReadOwners().Where(owner => owner.Name.Length > 0).Select(owner => new FenceTarget(owner.Name, "", PowerState.Unknown))], FenceFailure.None, "");
+        }
+        catch (Exception error) when (error is IOException or PoisonPillException)
+        {
+            return new FenceTargetList([], error is IOException ? FenceFailure.Unreachable : FenceFailure.Configuration, error.Message);
+        }
+    }
 
     private (FenceFailure Failure, string Trouble) Look(string path, ProbeRequest request)
     {

@@ -72,7 +72,7 @@ internal sealed class DeviceRegistry
         if (present is not null)
         {
             Trust.Carry(present, Topology.FindDevice(device.Name));
-            DropPathsOfFormerVersion(present);
+            DropPathsOfFormerVersion(device.Name);
         }
 
         EmitDevices(device.Name, removed: false, change.Who);
@@ -109,7 +109,7 @@ internal sealed class DeviceRegistry
 
         Topology.Remove(present.Name);
         Trust.Carry(present, null);
-        DropPathsOf(present);
+        DropPathsOf(present.Name);
         EmitDevices(present.Name, removed: true, change.Who);
         return _context.Accepted(_context.Index.Value);
     }
@@ -266,7 +266,7 @@ internal sealed class DeviceRegistry
         Readiness.Derive();
     }
 
-    private void DropPathsOfFormerVersion(FenceDeviceRecord device)
+    private void DropPathsOfFormerVersion(string device)
     {
         if (Mutants.IsOn(_context.Mutations, MembershipMutations.CountStalePaths))
         {
@@ -276,22 +276,16 @@ internal sealed class DeviceRegistry
         DropPathsOf(device);
     }
 
-    private void DropPathsOf(FenceDeviceRecord former)
+    private void DropPathsOf(string device)
     {
-        _listed.Drop(path => path.Device == former.Name && !StaysListed(path));
-        foreach (PathRecord path in _paths.Drop(path => path.Device == former.Name))
+        // A changed device that lists its targets stays in the levels that it was in, or the other supply alone would count.
+        bool stillLists = Topology.FindDevice(device) is { Matcher.ListedByDevice: true };
+        _listed.Drop(path => path.Device == device && !stillLists);
+        foreach (PathRecord path in _paths.Drop(path => path.Device == device))
         {
             _context.StaleTargets.Add(path.State.Target);
-            if (StaysListed(path))
-            {
-                NoteListed(path);
-            }
+            NoteListed(path);
         }
-
-        // A changed device stays in the levels of the nodes that it has listed, or their other supply alone would count.
-        bool StaysListed(PathRecord path) =>
-            former.Matcher.ListedByDevice && Topology.FindDevice(former.Name) is { Matcher.ListedByDevice: true }
-            && _nodes.Find(path.Target) is { } target && former.Matcher.Match(target) == TargetMatch.None;
     }
 
     /// <summary>A report has come or gone.</summary>
