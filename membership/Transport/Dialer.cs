@@ -80,6 +80,7 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
                 }
                 else if (restraint is { Holds: true })
                 {
+                    slot.Release();
                     restrained = restraint.PauseAsync(failedAttempts: 1, deadline);
                 }
                 else if (slot.TryTake())
@@ -132,7 +133,13 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
             return _isTaken = true;
         }
 
-        public void Dispose() => Interlocked.Add(ref s_taken, _isTaken ? -1 : 0);
+        public void Release()
+        {
+            Interlocked.Add(ref s_taken, _isTaken ? -1 : 0);
+            _isTaken = false;
+        }
+
+        public void Dispose() => Release();
     }
 
     private sealed class Attempt : IDisposable

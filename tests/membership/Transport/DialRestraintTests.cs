@@ -44,6 +44,35 @@ public sealed class DialRestraintTests
     }
 
     [Fact]
+    [Tier(Tier.Full)]
+    public async Task Few_dials_of_a_large_cluster_repeat_their_attempts()
+    {
+        const int Dials = 40;
+        await using Relay silent = new(Ends.OwnPort());
+        silent.DropPackets();
+        string synSent = $"0100007F:{((IPEndPoint)silent.EndPoint).Port:X4} 02 ";
+        DialRestraint restraint = new(() => true);
+        using CancellationTokenSource end = new();
+        Dialer dialer = new(silent.EndPoint, NameCache.Shared, restraint);
+        Task dials = Task.WhenAll(Enumerable.Range(0, Dials).Select(_ => dialer.ConnectAsync(end.Token)));
+        int most = 0;
+        for (int round = 0; round < 10; round++)
+        {
+            restraint.Lift();
+            await Task.Delay(Dialer.Interval, TestContext.Current.CancellationToken);
+            most = Math.Max(most, Pending());
+        }
+
+        await end.CancelAsync();
+        await Assert.ThrowsAnyAsync<Exception>(() => dials);
+
+        // Without the limit, each dial has two sockets.
+        Assert.InRange(most, Dials, Dials * 3 / 2);
+
+        int Pending() => File.ReadLines("/proc/net/tcp").Count(line => line.Contains(synSent, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_small_cluster_does_not_pause() =>
         Assert.True(new DialRestraint(() => false).PauseAsync(failedAttempts: 16, CancellationToken.None).IsCompleted);
 }
