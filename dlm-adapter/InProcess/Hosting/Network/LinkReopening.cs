@@ -3,8 +3,8 @@ using Cluster.Transport;
 namespace Cluster.Locks.Hosting;
 
 /// <summary>
-/// Follows the first handshake of a link that was closed while idle. A large lock space may open many links at once, and their
-/// handshakes may wait seconds for the CPU. Reported as a cut, that wait would expel healthy members (L3).
+/// Follows the first handshake of a link that is new or was closed while idle. A large lock space may open many at once, and
+/// their handshakes may wait seconds for the CPU. Reported as a cut, that wait would expel healthy members (L3).
 /// </summary>
 /// <remarks>A handshake begins only after the peer's machine has accepted the connection, so a real cut is not hidden.</remarks>
 internal sealed class LinkReopening
@@ -12,7 +12,7 @@ internal sealed class LinkReopening
     // As long as a peer may take to acknowledge on a link that was open.
     private const long FirstAnswerMs = 3000;
 
-    private volatile bool _wasClosed;
+    private volatile bool _wasClosed = true;
     private int _handshakes;
     private long _answerDueMs;
 
