@@ -146,7 +146,7 @@ public static class FeatureLevels
         Command.KindOneofCase.StrandingEnd => Tolerance,
         Command.KindOneofCase.ServiceWrite or Command.KindOneofCase.ServiceReport => Tolerance,
         Command.KindOneofCase.GroupReport => MemberHealth,
-        Command.KindOneofCase.GroupForget => Tolerance,
+        Command.KindOneofCase.GroupForget or Command.KindOneofCase.GroupsResume => Tolerance,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         Command.KindOneofCase.NodeSuspect or Command.KindOneofCase.NodeReturn => Tolerance,
         _ => 0,

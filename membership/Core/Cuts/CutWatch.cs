@@ -15,8 +15,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
     /// <summary>How long the leader must hear both ends: all reports of a cut are in by then, and stale ones gone.</summary>
     internal static readonly TimeSpan Settling = TimeSpan.FromSeconds(3.5);
 
-    // The members of a larger lock space do not test all links, and need this long to find the extent of a cut.
-    private const int MaxMeshMembers = 32;
+    // The members of a large lock space do not test all links, and need this long to find the extent of a cut.
     private static readonly TimeSpan s_survey = TimeSpan.FromSeconds(3.5);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
@@ -82,7 +81,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
         IsCounting = false;
 
         // The sides are chosen from the links of all groups, so all wait.
-        _isSurveyed = state.Groups.Any(group => group.Members.Count > MaxMeshMembers && CutSides.Complaints(group).Any());
+        _isSurveyed = state.Groups.Any(group => group.IsLarge && CutSides.Complaints(group).Any());
         foreach (GroupRecord group in state.Groups)
         {
             foreach ((GroupMemberRecord from, GroupMemberRecord to) in CutSides.Complaints(group))

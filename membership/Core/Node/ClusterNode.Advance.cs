@@ -48,6 +48,7 @@ public sealed partial class ClusterNode
         _unfencer.Tick(now, _wallClockMs, Incarnation);
         _stability.Tick(now, _wallClockMs);
         _emptyGroups.Tick(now, _wallClockMs);
+        _bursts.Tick(now, _wallClockMs);
         _drills.Tick(now, _wallClockMs, Incarnation);
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);

@@ -52,6 +52,7 @@ public sealed partial class ClusterNode
     private readonly Unfencer _unfencer;
     private readonly StabilityWatch _stability;
     private readonly EmptyGroupWatch _emptyGroups;
+    private readonly BurstWatch _bursts;
     private readonly DrillSteward _drills;
     private readonly CopyWatch _copies;
     private readonly LogStallWatch _stalls;
@@ -149,6 +150,7 @@ public sealed partial class ClusterNode
         _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
         _unfencer = new Unfencer(options.Self, State, duties, _grantor, planner);
         _stability = new StabilityWatch(options.Self, State, duties, _grantor);
+        _bursts = new BurstWatch(options.Self, State, duties, _grantor);
         _emptyGroups = new EmptyGroupWatch(options.Self, State, duties, _grantor);
         _copies = new CopyWatch(options.Self, _settings, State, duties, _contacts, _grantor);
         _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor, options.ReleaseWait);

@@ -114,6 +114,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.GroupExpel => _groupDepartures.Expel(command.GroupExpel),
         Command.KindOneofCase.GroupReport => _groupJoins.Report(command.GroupReport),
         Command.KindOneofCase.GroupForget => _groups.Forget(command.GroupForget),
+        Command.KindOneofCase.GroupsResume => _generations.Resume(),
         Command.KindOneofCase.FeatureRaise => _features.Raise(command.FeatureRaise),
         Command.KindOneofCase.SettingsChange => _settingsChanges.Change(command.SettingsChange),
         Command.KindOneofCase.ClusterAssemble => _assembly.Assemble(command.ClusterAssemble),

@@ -192,6 +192,9 @@ public sealed partial class ClusterState
     /// <inheritdoc cref="GroupTable.HasSuspect"/>
     internal bool HasSuspect(GroupRecord group) => _groups.HasSuspect(group);
 
+    /// <inheritdoc cref="GroupGenerations.IsCollecting"/>
+    internal bool IsCollecting(GroupRecord group) => _generations.IsCollecting(group);
+
     /// <inheritdoc cref="FeatureGate.CanReach"/>
     internal bool CanReach(uint level) => _features.CanReach(level);
 

@@ -230,6 +230,24 @@ public sealed class CutTests
         Assert.DoesNotContain(cuts.Driver.Proposed, each => each.GroupExpel is not null);
     }
 
+    [Theory]
+    [InlineData(32, 1)]
+    [InlineData(33, 2)]
+    public void All_groups_wait_for_the_survey_of_a_large_one(int size, int left)
+    {
+        CutDriver cuts = new();
+        cuts.Join("large", [.. Enumerable.Repeat(1U, size - 2), 2]);
+        cuts.Join("large", 3);
+        cuts.Join("small", 2, 3);
+        Assert.Equal(size, cuts.NodesIn("large").Length);
+        cuts.Cut([2], [3]);
+
+        cuts.Run(6.5);
+        Assert.Equal(left, cuts.NodesIn("small").Length);
+        cuts.Run(1);
+        Assert.Equal([2U], cuts.NodesIn("small"));
+    }
+
     private static CutDriver Resolved(ToleranceMutations mutant = ToleranceMutations.None)
     {
         CutDriver cuts = new(mutant);

@@ -26,11 +26,12 @@ internal sealed class GroupDepartures(
                 OutcomeCode.NotFound, $"member {id.Value} is not in group {leave.Group}");
         }
 
+        bool isInBurst = generations.IsInBurst(group);
         GroupGenerations.Depart(group, record, clean: leave.Holders.Count == 0);
         group.DepartedMap[id] = group.DepartedMap[id] with { Holders = [.. leave.Holders] };
         string how = leave.Evidence == Evidence.ProcessExited ? "ended" : "left";
         generations.Stop(group, [id], $"the member on {record.Member.NodeName} {how}");
-        generations.TryStart(group);
+        generations.StartOrCollect(group, isInBurst);
         return context.Accepted();
     }
 

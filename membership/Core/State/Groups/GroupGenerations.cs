@@ -181,28 +181,38 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         }
     }
 
-    public void TryStart(GroupRecord group, bool wasEmpty = false)
+    /// <summary>Whether a large group could start, and waits only for the leader's <see cref="GroupsResume"/>.</summary>
+    public bool IsCollecting(GroupRecord group) =>
+        context.FeatureLevel >= FeatureLevels.Tolerance
+        && group is { IsLarge: true, IsKernelHeld: false }
+        && PlanStart(group, wasEmpty: false) is not null;
+
+    /// <summary>Whether a member that joins or leaves now follows a change that is not recovered yet.</summary>
+    public bool IsInBurst(GroupRecord group) => group.Phase == GroupPhase.Starting || IsCollecting(group);
+
+    public void StartOrCollect(GroupRecord group, bool wasInBurst, bool wasEmpty = false)
     {
-        // A recovery would wait for the suspect node and grant nothing, whereas a stopped group serves its last generation.
-        if (group.Phase != GroupPhase.Stopped || (!wasEmpty && groups.HasSuspect(group)))
+        if (!wasInBurst || !IsCollecting(group))
         {
-            return;
+            TryStart(group, wasEmpty);
+        }
+    }
+
+    public CommandOutcome Resume()
+    {
+        foreach (GroupRecord group in groups.All.Where(IsCollecting))
+        {
+            TryStart(group);
         }
 
-        DepartedMember[] unfenced = groups.Interim.UnfencedIfDue(group);
-        DepartedMember[] purged =
-            [.. group.DepartedMap.Values.Except<DepartedMember>(unfenced, ReferenceEqualityComparer.Instance)];
-        foreach (DepartedMember departed in purged)
-        {
-            if (Mutants.IsOn(context.Mutations, MembershipMutations.RestartGroupBeforeEvidence))
-            {
-                break;
-            }
+        return context.Accepted();
+    }
 
-            if (!departed.Clean)
-            {
-                return;
-            }
+    public void TryStart(GroupRecord group, bool wasEmpty = false)
+    {
+        if (PlanStart(group, wasEmpty) is not var (unfenced, purged))
+        {
+            return;
         }
 
         if (group.MemberMap.Count == 0)
@@ -254,6 +264,34 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             // Its only member has nothing to recover.
             Acknowledge(new GroupAck { Group = group.Name, Generation = next.Value, Member = bySlot[0].Id.Value });
         }
+    }
+
+    /// <summary>The departed members that a start would name; null if the group may not start.</summary>
+    private (DepartedMember[] Unfenced, DepartedMember[] Purged)? PlanStart(GroupRecord group, bool wasEmpty)
+    {
+        // A recovery would wait for the suspect node and grant nothing, whereas a stopped group serves its last generation.
+        if (group.Phase != GroupPhase.Stopped || (!wasEmpty && groups.HasSuspect(group)))
+        {
+            return null;
+        }
+
+        DepartedMember[] unfenced = groups.Interim.UnfencedIfDue(group);
+        DepartedMember[] purged =
+            [.. group.DepartedMap.Values.Except<DepartedMember>(unfenced, ReferenceEqualityComparer.Instance)];
+        foreach (DepartedMember departed in purged)
+        {
+            if (Mutants.IsOn(context.Mutations, MembershipMutations.RestartGroupBeforeEvidence))
+            {
+                break;
+            }
+
+            if (!departed.Clean)
+            {
+                return null;
+            }
+        }
+
+        return (unfenced, purged);
     }
 
     /// <summary>While a kernel-held member is not proven stopped, only a new boot is recorded as process-exited.</summary>

@@ -119,6 +119,7 @@ internal sealed class GroupJoins(
             KeyFingerprint = isWatched ? join.KeyFingerprint : "",
             BootId = group.IsKernelHeld ? node.BootId : "",
         };
+        bool isInBurst = generations.IsInBurst(group);
         group.MemberMap.Add(
             member.Id,
             new GroupMemberRecord(member, join.Nonce, join.ProcessId, join.ProcessStart)
@@ -132,7 +133,7 @@ internal sealed class GroupJoins(
         group.Kind = group.Kind.Length == 0 ? kind : group.Kind;
         bool wasEmpty = group.Phase == GroupPhase.Empty;
         generations.Stop(group, [], $"a member joins on {node.Name}");
-        generations.TryStart(group, wasEmpty);
+        generations.StartOrCollect(group, isInBurst, wasEmpty);
         return context.Accepted(member.Id.Value);
     }
 

@@ -38,6 +38,9 @@ public sealed class GroupRecord
     /// <summary>Whether its member is a node's claim on a service, which is kernel-held and has no controller.</summary>
     public bool IsService => Name.StartsWith(ServiceNames.GroupPrefix, StringComparison.Ordinal);
 
+    /// <summary>Whether it has more members than a lock space links in a mesh.</summary>
+    internal bool IsLarge => Members.Count > 32;
+
     /// <summary>The newest generation that was started.</summary>
     public Generation Generation { get; internal set; }
 

@@ -89,10 +89,7 @@ internal sealed class VirtualCluster
         }
 
         VirtualMachine[] all = [.. _world.Machines.Values];
-        Command[] releases = [.. all.Select(machine => machine.Locks!).DistinctBy(locks => locks.Space).Select(HoldStopped)];
         Array.ForEach(all, machine => machine.Run(machine.Locks!.Join));
-        _world.RunUntil("all have joined", () => all.Length == State.Groups.Sum(group => group.Members.Count));
-        Commit(releases);
         _world.RunUntil("all lock spaces are ready", () => _world.Machines.Count
             == State.Groups.Where(group => group.Phase == GroupPhase.Ready).Sum(group => group.Members.Count));
         foreach (VirtualMachine machine in _world.Machines.Values)
@@ -157,19 +154,6 @@ internal sealed class VirtualCluster
             Device = new() { Name = name, Agent = "ipmi", Targets = new() { Names = { nodes.Select(VirtualMachine.NameOf) } } },
         },
     };
-
-    /// <summary>
-    /// Keeps a lock space stopped by a departed member with a holder, so that all join in one generation. Otherwise each join
-    /// starts one, and a thousand copies of a thousand lists of members would not fit into one process.
-    /// </summary>
-    /// <returns>The command that lets it start.</returns>
-    private Command HoldStopped(VirtualLockManager locks)
-    {
-        Commit([locks.JoinCommand(ulong.MaxValue)]);
-        GroupLeave leave = new() { Group = locks.Space, Member = State.FindGroup(locks.Space)!.Members.Single().Member.Id.Value };
-        Commit([new Command { GroupLeave = new(leave) { Holders = { 1 } } }]);
-        return new Command { GroupLeave = leave };
-    }
 
     private void AwaitReadiness(IReadOnlyList<uint> nodes) => _world.RunUntil(
         "the nodes are ready to be fenced",

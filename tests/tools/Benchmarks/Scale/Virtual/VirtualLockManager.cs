@@ -23,7 +23,7 @@ internal sealed class VirtualLockManager(VirtualMachine machine, string space, A
 
     public int Waiting => _waiting.Count;
 
-    public Command JoinCommand(ulong nonce) => new()
+    private Command JoinCommand() => new()
     {
         GroupJoin = new()
         {
@@ -31,14 +31,14 @@ internal sealed class VirtualLockManager(VirtualMachine machine, string space, A
             Node = machine.Id,
             Incarnation = machine.Core.Incarnation.Value,
             Endpoint = $"{VirtualMachine.NameOf(machine.Id)}:7300",
-            Nonce = nonce,
+            Nonce = machine.Id,
             RequiredEvidence = Evidence.ObservedOff,
             Reports = true,
             TakesInterim = true,
         },
     };
 
-    public void Join() => machine.Submit(JoinCommand(machine.Id), outcome => _core = outcome.Accepted
+    public void Join() => machine.Submit(JoinCommand(), outcome => _core = outcome.Accepted
         ? new LockSpaceCore(new LockSpaceOptions { Self = new MemberId(outcome.Id) })
         : throw new InvalidOperationException($"a join was refused: {outcome.Detail}"));
 
