@@ -71,7 +71,8 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
             lists.Add(await read.ConfigureAwait(false));
             if (lists.Count(list => list.Failure == FenceFailure.None) >= Majority)
             {
-                return new FenceTargetList([.. lists.SelectMany(list => list.Targets).DistinctBy(target => target.Plug)], FenceFailure.None, "");
+                var targets = lists.SelectMany(list => list.Targets).DistinctBy(target => target.Plug);
+                return new FenceTargetList([.. targets], FenceFailure.None, "");
             }
         }
 
