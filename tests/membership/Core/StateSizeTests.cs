@@ -56,7 +56,7 @@ public sealed class StateSizeTests
         Assert.Null(driver.State.FindOutcome(new(2), 18UL << 32));
     }
 
-    /// <summary>A thousand members join, and then one after the other is replaced.</summary>
+    /// <summary>A thousand members join, and then one after the other is replaced, too slowly to share generations.</summary>
     /// <returns>The newest member.</returns>
     private static ulong Fill(StateDriver driver)
     {
@@ -65,12 +65,15 @@ public sealed class StateSizeTests
         for (; nonce < Members; nonce++)
         {
             members.Enqueue(driver.JoinGroup(1, nonce + 1).Id);
+            driver.Apply(new Command { GroupsResume = new() });
         }
 
         for (int at = 0; at < 300; at++)
         {
             driver.LeaveGroup(members.Dequeue());
+            driver.Apply(new Command { GroupsResume = new() });
             members.Enqueue(driver.JoinGroup(1, ++nonce).Id);
+            driver.Apply(new Command { GroupsResume = new() });
         }
 
         return members.Last();

@@ -63,6 +63,7 @@ public sealed class ManyPeersTests : IMemberPortReceiver, IAsyncDisposable
     public async Task A_slow_handshake_of_a_closed_link_is_not_reported_as_a_cut_but_silence_after_it_is()
     {
         await CloseSecondOfTwoLinksAsync();
+        await Eventually.Holds(() => ReportsSilence(_ports[1]), "the first answer on the new link to be due");
         using ManualResetEventSlim resumed = new();
         _resumed = resumed;
         await SendAsync(_ports[1]); // Holds the listener's loop, and so its handshakes.
