@@ -135,6 +135,9 @@ internal sealed class ControllerCore
             case Input.PeersReached:
                 _events.PeersReached(space);
                 break;
+            case Input.PeersStopped:
+                space.HasRunningPeers = false;
+                break;
             case Input.Joined joined:
                 Joined(space, joined);
                 break;
@@ -145,6 +148,7 @@ internal sealed class ControllerCore
                 Changed(space, changed.Change, now);
                 break;
             case Input.Left:
+                space.LeftAt = now;
                 DropMember(space);
                 break;
             case Input.MemberFound when space is { Stage: GroupStage.Out, HasMember: false }:

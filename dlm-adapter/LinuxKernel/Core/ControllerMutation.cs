@@ -35,4 +35,7 @@ internal enum ControllerMutation
 
     /// <summary>Takes every release without an event for a withdraw, also that of a lock space without GFS2.</summary>
     UnseenReleaseAsWithdraw = 1 << 9,
+
+    /// <summary>Answers an unmount as soon as the member has left, while other kernels may still send to this one.</summary>
+    ReleaseBeforePeersStop = 1 << 10,
 }

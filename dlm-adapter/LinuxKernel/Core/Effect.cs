@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Membership;
 
 namespace Cluster.Locks.LinuxKernel.Core;
@@ -12,6 +13,20 @@ internal abstract record Effect
     /// <param name="Space">The lock space.</param>
     /// <param name="OrConnectedTo">If not null, working connections to all these addresses count too.</param>
     public sealed record CheckPeers(string Space, IReadOnlyList<string>? OrConnectedTo) : Effect;
+
+    /// <summary>Asks whether the other members have stopped their kernels since this one left.</summary>
+    /// <param name="Space">The lock space.</param>
+    /// <param name="Last">This member has acknowledged no later generation, so a later one is ready only without it.</param>
+    /// <param name="OrCannotStart">A group that is empty or awaits fencing counts too: its members acknowledge nothing.</param>
+    public sealed record CheckStopped(string Space, Generation Last, bool OrCannotStart) : Effect
+    {
+        public bool IsMetBy(GroupSnapshot? group) => group?.Phase switch
+        {
+            GroupPhase.Ready => group.Generation.Value > Last.Value,
+            GroupPhase.Starting => false,
+            _ => OrCannotStart,
+        };
+    }
 
     /// <summary>The lock space stays stopped until an operator acts.</summary>
     public sealed record ReportHeld(string Space, string WaitsFor) : Effect;

@@ -18,6 +18,9 @@ internal abstract record Input(string Space)
     /// <summary>The positive answer to <see cref="Effect.CheckPeers"/>.</summary>
     public sealed record PeersReached(string Space) : Input(Space);
 
+    /// <summary>The positive answer to <see cref="Effect.CheckStopped"/>.</summary>
+    public sealed record PeersStopped(string Space) : Input(Space);
+
     /// <summary>A join or an adoption succeeded. The group's changes follow.</summary>
     public sealed record Joined(string Space, MemberId Member) : Input(Space);
 

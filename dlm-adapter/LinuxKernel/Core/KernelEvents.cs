@@ -11,10 +11,11 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
     /// <summary>How long a newcomer may fail to reach the others, whose locking is stopped meanwhile.</summary>
     public static readonly TimeSpan ReachTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long an unmount waits for the leave, which needs quorum.</summary>
+    /// <summary>How long an unmount waits for the leave, which needs quorum, and for the others to stop.</summary>
     public static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan s_replyTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_stopGrace = TimeSpan.FromMilliseconds(250);
 
     public void Online(Space space, MonotonicTime now)
     {
@@ -27,6 +28,12 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
         if (!space.IsAnsweredAhead)
         {
             space.Stop(effects);
+        }
+
+        space.HasRunningPeers = space.Nodes.Count > 1;
+        if (Mutants.IsOn(mutation, ControllerMutation.ReleaseBeforePeersStop))
+        {
+            space.HasRunningPeers = false;
         }
 
         End(space, KernelUse.Releasing);
@@ -98,9 +105,14 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
 
         switch (space)
         {
-            case { Use: KernelUse.Releasing } when !space.HasMember || now >= space.AnswerBy:
+            case { Use: KernelUse.Releasing } when !(space.HasMember || space.HasRunningPeers) || now >= space.AnswerBy:
                 space.Use = KernelUse.Released;
                 effects.Add(new KernelEffect.Answer(space.Name));
+                break;
+            case { Use: KernelUse.Releasing, HasMember: false }:
+                // The answer lets the kernel close its connections. Linux 6.1 reopens one on which a peer's recovery still asks
+                // for its status, and then waits three minutes for it to close.
+                effects.Add(new Effect.CheckStopped(space.Name, space.Generation, now >= space.LeftAt + s_stopGrace));
                 break;
             case { Use: KernelUse.Joining, IsRunning: false } when now >= space.AnswerBy:
                 string waited = $"it waited {joinTimeout.TotalSeconds:0} s for {space.WaitsFor}";

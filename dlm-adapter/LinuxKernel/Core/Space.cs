@@ -21,6 +21,11 @@ internal sealed class Space(string name)
     /// <summary>When the unanswered event is answered at the latest.</summary>
     public MonotonicTime AnswerBy { get; set; }
 
+    /// <summary>During a release: other kernels may still run with this one as a member.</summary>
+    public bool HasRunningPeers { get; set; }
+
+    public MonotonicTime LeftAt { get; set; }
+
     public MonotonicTime StartedAt { get; private set; }
 
     public long Starts { get; private set; }

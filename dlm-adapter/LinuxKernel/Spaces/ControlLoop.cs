@@ -157,6 +157,10 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
             case Effect.CheckPeers check when kernel.HasReachedPeers(check):
                 Post(new Input.PeersReached(check.Space));
                 break;
+            case Effect.CheckStopped check
+                when check.IsMetBy(context.Membership.Current.Find(GroupJoinOptions.KernelGroupName(check.Space))):
+                Post(new Input.PeersStopped(check.Space));
+                break;
             case Effect.ReportHeld held:
                 Log.Held(_logger, held.Space, held.WaitsFor);
                 break;

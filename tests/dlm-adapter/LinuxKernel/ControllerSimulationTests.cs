@@ -15,6 +15,7 @@ public sealed class ControllerSimulationTests
         "unmount without a controller", "death within a step", "restart in AwaitsOnlineAnswer", "restart in AwaitsOfflineAnswer",
         "answer on a guess", "answer TimedOut", "answer Refused", "withdraw", "withdraw without a controller",
         "withdraw replayed by a new kernel", "withdraw replayed by an old kernel", "held for a withdraw",
+        "release before its deadline",
     ];
 
     [Fact]
@@ -40,6 +41,7 @@ public sealed class ControllerSimulationTests
     [InlineData(nameof(ControllerMutation.WithdrawDropped), "withdraw")]
     [InlineData(nameof(ControllerMutation.SharedCommsRemoved), "connection")]
     [InlineData(nameof(ControllerMutation.UnseenReleaseAsWithdraw), "stall")]
+    [InlineData(nameof(ControllerMutation.ReleaseBeforePeersStop), "release")]
     public void A_mutant_is_caught(string mutation, string promise) => Assert.Contains(
         Enumerable.Range(1, MaxSeedsForMutant)
             .SelectMany(seed => KernelSimulation.Run(seed, Enum.Parse<ControllerMutation>(mutation)).Violations),

@@ -19,6 +19,13 @@ internal sealed class GroupModel(string name, Func<ulong> nextIndex)
 
     public List<GroupMember> Members { get; } = [];
 
+    public GroupSnapshot Snapshot => new(
+        name,
+        _generation,
+        !_isStarted || Members.Count == 0 ? GroupPhase.Stopped
+        : _acknowledged.Count == Members.Count ? GroupPhase.Ready
+        : GroupPhase.Starting);
+
     public GroupMember? MemberOn(uint node) => Members.Find(member => member.Node.Value == node);
 
     public void Join(ModelMachine machine, bool adopts, Queue<Input> follower)

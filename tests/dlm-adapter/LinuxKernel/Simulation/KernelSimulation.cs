@@ -84,6 +84,7 @@ internal sealed class KernelSimulation
             return;
         }
 
+        Space? releasing = machine.Spaces.FirstOrDefault(space => space is { Use: KernelUse.Releasing, Starts: > 0 });
         switch (_random.Below(8))
         {
             case 0:
@@ -103,6 +104,32 @@ internal sealed class KernelSimulation
             case > 4 when machine.Inboxes.Values.Where(inbox => inbox.Count > 0).ToArray() is [_, ..] inboxes:
                 machine.Step(_now, Any(inboxes).Dequeue());
                 break;
+        }
+
+        if (machine.Question is { } question && question.IsMetBy(GroupOf(question.Space).Snapshot))
+        {
+            machine.Step(_now, new Input.PeersStopped(question.Space));
+        }
+
+        if (releasing is { Use: KernelUse.Released } && _now < releasing.AnswerBy)
+        {
+            CheckRelease(releasing);
+        }
+    }
+
+    private void CheckRelease(Space released)
+    {
+        if (GroupOf(released.Name).Snapshot.Phase == GroupPhase.Stopped)
+        {
+            return;
+        }
+
+        _checker.Note("release before its deadline");
+        foreach (ModelMachine other in _machines)
+        {
+            bool isInUse = other.Spaces.Any(
+                space => space.IsRunning && space.Nodes.Values.Any(peer => peer.Member == released.Member.Value));
+            _checker.Check(!isInUse, $"release: n{other.Node} still runs {released.Name} with member {released.Member}");
         }
     }
 

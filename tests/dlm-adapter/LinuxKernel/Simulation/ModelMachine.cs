@@ -35,6 +35,9 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
     /// <summary>What the controller has asked of the cluster.</summary>
     public Queue<Effect> Requests { get; } = [];
 
+    /// <summary>What its last step has asked about a group that it has left.</summary>
+    public Effect.CheckStopped? Question { get; private set; }
+
     /// <summary>Results and changes: in order for each lock space, but in any order between them.</summary>
     public SortedDictionary<string, Queue<Input>> Inboxes { get; } = new(StringComparer.Ordinal);
 
@@ -100,6 +103,7 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
 
     private void Carry(IReadOnlyList<Effect> effects)
     {
+        Question = null;
         foreach (Effect effect in effects)
         {
             if (DiesAfter-- == 0)
@@ -119,6 +123,9 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
                     break;
                 case Effect.CheckPeers check when Kernel.HasReachedPeers(check):
                     Kernel.Events.Enqueue(new Input.PeersReached(check.Space));
+                    break;
+                case Effect.CheckStopped check:
+                    Question = check;
                     break;
                 case Effect.ReportHeld held:
                     checker.Held(held.Space, Spaces.Single(space => space.Name == held.Space).HeldFor!.Node);
