@@ -25,7 +25,13 @@ internal sealed class LockCommand(CliConsole console)
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private readonly Option<string?> _mode = new("--mode") { Description = "The lock mode. Default: EX.", HelpName = "MODE" };
+    private readonly Option<string?> _mode = new("--mode")
+    {
+        Description = "The lock mode: null (NL), concurrent read (CR), concurrent write (CW), protected read (PR), "
+            + "protected write (PW) or exclusive (EX). Default: EX.",
+        HelpName = "MODE",
+    };
+
     private readonly Option<bool> _shared = new("--shared", "-s") { Description = "The same as --mode PR." };
     private readonly Option<bool> _exclusive = new("--exclusive", "-x") { Description = "The same as --mode EX." };
     private readonly Option<bool> _inShell = new("--command", "-c") { Description = "COMMAND is one string, which $SHELL runs." };

@@ -16,7 +16,8 @@ internal sealed class IpmiArguments
 
     private readonly Option<string[]> _bmcs = new("--ipmi")
     {
-        Description = "Fence these nodes by IPMI: each with its BMC's address, HOST or HOST:PORT.",
+        Description = "Fence these nodes by IPMI. Give the address of each node's baseboard management controller (BMC), "
+            + "as HOST or HOST:PORT.",
         HelpName = "NODE=BMC",
         AllowMultipleArgumentsPerToken = true,
     };
