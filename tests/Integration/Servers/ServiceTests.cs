@@ -34,14 +34,33 @@ public sealed class ServiceTests(SharedServers servers) : IClassFixture<SharedSe
 
             await FollowIncidentAsync(cluster);
 
-            await cluster.N1.ExpectAsync("clusterctl shutdown --yes --timeout 240", "The cluster has shut down");
+            string[] stopAndStart = ManualPage.Commands("docs/operating/shutdown.md");
+            await cluster.N1.ExpectAsync(stopAndStart[0].With("--yes", "--yes --timeout 240"), "The cluster has shut down");
             await OnAllAsync(cluster, $"await shows '^inactive' systemctl is-active clusterd\n{LacksAddress}");
-            await OnAllAsync(cluster, "systemctl start clusterd lockd");
+            await OnAllAsync(cluster, stopAndStart[1]);
             await cluster.N1.RunAsync($"await {IsRunning}");
             await cluster.OnlyServerAsync(HasAddress);
             await cluster.N1.RunAsync("clusterctl service stop web --wait; clusterctl service remove web");
         },
         fenced: "n2");
+
+    [Fact]
+    public Task The_manuals_database_starts_and_keeps_its_data_in_a_move() => RunAsync(async cluster =>
+    {
+        const string Disk = "/dev/disk/by-id/wwn-0x5000c500a1b2c3d4";
+        string file = ManualBlock.In("yaml").Where(block => block.Page == Page).ElementAt(1).Code;
+        await cluster.ConsentAsync();
+        await cluster.N1.RunAsync(ManualPage.Commands(Page)[3].With(Disk, DatabaseService.Disk));
+
+        await cluster.N1.ExpectAsync(
+            $"cat > db.yaml <<'END'\n{file.With(Disk, DatabaseService.Disk)}END\nclusterctl service apply -f db.yaml --wait",
+            "db is running on n1");
+        await cluster.N1.RunAsync("runuser -l postgres -c psql", answer: "create user ann password 'kept';");
+        await cluster.N1.RunAsync("clusterctl service move db n2 --wait");
+
+        await cluster.N3.ExpectAsync($"psql -Atc 'select user' postgresql://ann:kept@{DatabaseService.Address}/postgres", "^ann");
+        await cluster.N1.RunAsync("clusterctl service stop db --wait; clusterctl service remove db");
+    });
 
     [Fact]
     public Task A_unit_runs_on_one_node_and_moves() => RunAsync(async cluster =>

@@ -116,7 +116,7 @@ public sealed class ShownOutputTests(DebianPackage package)
         Assert.True(services.IsDone);
 
         await cluster.ExpectAsync(1, commands[2], "web is running on n2", @"web is stopped\.\s+web is running");
-        await cluster.ExpectAsync(1, $"sed -i s/0.100,/0.102,/ web.yaml\n{commands[3]}", "web was changed");
+        await cluster.ExpectAsync(1, $"sed -i s/0.100,/0.102,/ web.yaml\n{commands[4]}", "web was changed");
         await cluster.ExpectAsync(1, "clusterctl service apply -f db.yaml --dry-run", "db would be created");
 
         await cluster.ExpectAsync(1, $"clusterctl service move web n1 --wait; {Addresses}", @"\.0\.102/24");

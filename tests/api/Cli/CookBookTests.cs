@@ -38,6 +38,21 @@ public sealed partial class CookBookTests
         Assert.Empty(api.Cluster.Devices);
     }
 
+    [Tier(Tier.Default)]
+    [Fact]
+    public async Task The_password_goes_into_a_file_that_only_its_owner_reads()
+    {
+        using TemporaryFolder folder = new();
+        string command = ManualBlock.In("sh").First(block => block.Page == "docs/fencing/cookbook.md").Code
+            .Replace("/etc/cluster", folder.Path, StringComparison.Ordinal);
+        string file = folder["secrets/bmc-n2"];
+
+        ProcessResult result = await ProcessRunner.RunAsync(
+            "bash", ["-ec", $"echo s3cret | ({command}); stat -c %a '{file}'; cat '{file}'"], Eventually.Deadline);
+
+        Assert.Equal("600\ns3cret", result.Output.Trim());
+    }
+
     private static string Page([CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/fencing/cookbook.md");
 
     [GeneratedRegex("file:(secrets/[a-z0-9-]+)")]

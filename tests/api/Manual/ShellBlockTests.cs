@@ -30,7 +30,8 @@ public sealed class ShellBlockTests
         ["InstalledClusterTests"] = "operating/lockd operating/upgrade",
         ["WatchdogTests"] = "fencing/watchdog:2",
         ["FileSystemPageTests"] = "operating/file-systems:5",
-        ["ServiceTests"] = "operating/services:2",
+        ["ServiceTests"] = "operating/services:3 operating/shutdown:2",
+        ["CookBookTests"] = "fencing/cookbook:12",
     };
 
     /// <summary>The blocks that no test runs, by how they begin.</summary>
