@@ -120,6 +120,15 @@ public sealed class WatchdogTests(SharedServers servers)
         await cluster.N2.ExpectAsync("cat /sys/class/watchdog/watchdog0/state", "^inactive");
     });
 
+    [Fact]
+    public Task The_manuals_test_of_a_watchdog_resets_the_machine_without_a_fence() => servers.RunAsync(async cluster =>
+    {
+        await cluster.N3.ExpectAsync("systemctl stop clusterd; wdctl", "Timeout:");
+        await cluster.N3.RunAsync("sync; echo 1 > /dev/watchdog");
+
+        await cluster.N3.NextBootAsync();
+    });
+
     private static string Block(string command) =>
         ManualPage.Commands(Page).First(block => block.Contains(command, StringComparison.Ordinal));
 
