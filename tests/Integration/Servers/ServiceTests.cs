@@ -122,7 +122,7 @@ public sealed class ServiceTests(SharedServers servers) : IClassFixture<SharedSe
         await cluster.N2.NextBootAsync();
         await cluster.N1.ExpectAsync(steps[3], "healthy +bmc-n2");
         await cluster.HealthyAsync();
-        await cluster.N1.ExpectAsync(steps[4], "healthy, as n1 sees it");
+        await cluster.N1.RunAsync($"await shows 'default +ready .*n2' {steps[4]}; await shows 'healthy, as n1' {steps[4]}");
         Assert.NotSame(cluster.N2, await cluster.OnlyServerAsync(HasAddress));
     }
 
