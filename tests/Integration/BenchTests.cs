@@ -147,6 +147,25 @@ public class BenchTests
     }
 
     [Fact]
+    public async Task The_other_lock_benchmarks_end_and_lose_no_lock_in_a_large_lock_space()
+    {
+        using TemporaryFolder folder = new();
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
+        string[] arguments =
+        [
+            "locks", "--only", "local,cached,remote,memory,table,ranges,recovery,others,deaths", "--quick",
+            "--members", "64", "--resources", "100000", "--json", folder["report.json"],
+        ];
+
+        ProcessResult result = await ProcessRunner.RunAsync(program, arguments, s_limit);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        JsonElement deaths = JsonElement.Parse(await File.ReadAllTextAsync(folder["report.json"])).GetProperty("deaths");
+        Assert.True(deaths.GetProperty("grants").GetInt64() > 150_000, deaths.ToString());
+        Assert.Equal((0, 0), (deaths.GetProperty("violations").GetInt32(), deaths.GetProperty("lost").GetInt32()));
+    }
+
+    [Fact]
     public async Task The_api_benchmark_measures_every_part_and_writes_it_down()
     {
         using TemporaryFolder folder = new();

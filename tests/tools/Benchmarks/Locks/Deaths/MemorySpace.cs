@@ -14,6 +14,7 @@ internal sealed class MemorySpace
     private const int MostAtOnce = 16;
     private static readonly TimeSpan s_step = TimeSpan.FromMicroseconds(50);
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_settleLimit = TimeSpan.FromMinutes(1);
 
     private readonly ResourceName[] _names;
     private readonly GrantJudge _judge;
@@ -103,13 +104,20 @@ internal sealed class MemorySpace
     /// <summary>Until nobody has anything to do any more.</summary>
     public void Settle()
     {
+        MonotonicTime deadline = _now + s_settleLimit;
         for (int quiet = 0; quiet < 100; quiet++)
         {
+            if (_now > deadline)
+            {
+                throw new InvalidOperationException($"the members still exchange messages after {s_settleLimit} of virtual time");
+            }
+
             foreach (MemoryMember member in _members)
             {
                 while (member.Inbox.Count > 0)
                 {
-                    quiet = 0;
+                    // Heartbeats and their acknowledgements never end.
+                    quiet = member.Inbox.Peek().Message.Body is null or LockMessageBody.Introduction ? quiet : 0;
                     Deliver(member);
                 }
             }
