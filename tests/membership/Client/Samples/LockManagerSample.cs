@@ -33,6 +33,7 @@ internal sealed class LockManager(string socketPath, string endpoint)
                     _running = true; // all members have recovered
                     break;
                 case GroupChange.Ended ended:
+                    _running = false; // an expelled member gets no Stopped, and its node keeps its lease
                     Console.WriteLine($"nothing that was held is held any more: {ended.Reason}");
                     return;
             }

@@ -37,6 +37,34 @@ public sealed class SampleTests
     }
 
     [Fact]
+    public async Task An_expelled_lock_manager_grants_nothing_while_it_leaves()
+    {
+        await using var daemon = new FakeDaemon
+        {
+            Decide = command => command.GroupLeave is null ? new CommandOutcome(OutcomeCode.Accepted, 1, 101, "") : null,
+        };
+        daemon.Grant(7, TimeSpan.FromMinutes(10));
+        var manager = new LockManager(daemon.SocketPath, "127.0.0.1:7301");
+        using var stop = new CancellationTokenSource();
+        Task running = manager.RunAsync(stop.Token);
+        await Eventually.Holds(() => !daemon.Commands.IsEmpty, "the join");
+        daemon.EmitStart("orders", 1, 101);
+        daemon.Emit(new ClusterEvent { GroupReady = new GroupReadyEvent { Group = "orders", Generation = 1 } });
+        await Eventually.Holds(() => manager.Granted > 0, "a grant");
+
+        daemon.Emit(new ClusterEvent { GroupStop = new GroupStopEvent { Group = "orders", Generation = 1, Departed = { 101 } } });
+        await Eventually.Holds(() => daemon.Commands.Any(command => command.GroupLeave is not null), "the leave");
+        long granted = manager.Granted;
+        await Task.Delay(200, stop.Token);
+        long later = manager.Granted;
+        daemon.Release.SetResult();
+        await Eventually.Ends(running, "the manager to end");
+        await stop.CancelAsync();
+
+        Assert.Equal(granted, later);
+    }
+
+    [Fact]
     public async Task The_host_starts_and_stops()
     {
         await using var daemon = new FakeDaemon();
