@@ -63,7 +63,7 @@ internal static partial class Log
         Input.Offline => "the kernel asks to leave",
         Input.Removed => "the kernel has freed it",
         Input.PeersReached => "the kernel has reached all members",
-        Input.PeersStopped => "the other members have stopped",
+        Input.PeersStopped => "the wait for the other members to stop is over",
         Input.Joined joined => $"in the group as member {joined.Member.Value}",
         Input.Refused refused => $"not in the group: {refused.Reason}",
         Input.Left => "left the group",
