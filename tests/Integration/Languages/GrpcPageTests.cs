@@ -42,14 +42,13 @@ public sealed class GrpcPageTests
     [InlineData("clusterd hangs")]
     public async Task A_client_off_the_node_has_stopped_before_its_lock_passes_on(string failure)
     {
-        const string Space = "--space jobs --evidence lease-expired";
-
         // Its leases are the longest, so a lock that passes on early is far from a near miss.
         await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Timing = "wan" });
         using Workplace place = await Workplace.CreateAsync("grpc_python_plugin");
         await place.RunAsync(place.Example(Page, "--grpc_out") + place.Example(Page, "pki init"));
-        await place.StartLockdAsync(cluster.Nodes[1], Space);
-        Script lockd = await place.StartLockdAsync(cluster.Nodes[0], $"{Space} {place.Example(Page, "--grpc-listen").Trim()}");
+        string spaces = $"--space default {place.Example(Page, "--per-space").Trim()}";
+        await place.StartLockdAsync(cluster.Nodes[1], spaces);
+        Script lockd = await place.StartLockdAsync(cluster.Nodes[0], $"{spaces} {place.Example(Page, "--grpc-listen").Trim()}");
         string example = place.Example(Page, "python3 remote_lock.py").Trim();
         Assert.Equal(5, Regex.Count(await place.RunAsync(example), "writing with token"));
 

@@ -9,7 +9,7 @@ public sealed class OtherBlockTests
     [
         ("README.md", "text", 1), // InstalledDemoTests
         ("docs/developing/grpc.md", "python", 1), // PythonClientTests
-        ("docs/developing/grpc.md", "text", 1), // GrpcPageTests
+        ("docs/developing/grpc.md", "text", 2), // GrpcPageTests
         ("docs/developing/python.md", "python", 3), // PythonClientTests
         ("docs/developing/shell.md", "ini", 1), // LockCommandTests
         ("docs/fencing/webhook.md", "http", 1), // WebhookAgentTests
