@@ -107,6 +107,22 @@ public sealed class FenceDeviceTests
         Assert.Equal(("file", "own"), (n3.GetProperty("source").GetString(), n3.GetProperty("levels")[0].GetProperty("devices")[0].GetString()));
     }
 
+    [Theory]
+    [InlineData("n2", "", 1)]
+    [InlineData("n2", "?dryRun=true", 1)]
+    [InlineData("n3", "", 0)]
+    public async Task A_device_that_takes_those_of_the_file_out_of_use_is_warned_of(string fileTarget, string query, int count)
+    {
+        FenceDevice own = new("own", "fake", [fileTarget], new Dictionary<string, string> { ["address"] = "y" });
+        await using ApiFixture api = await StartAsync(new FenceBench(own));
+
+        using HttpResponseMessage response = await api.SendAsync(HttpMethod.Put, Path + query, Body("\"address\":\"x\""));
+
+        JsonElement[] warnings = [.. (await ApiFixture.JsonAsync(response)).GetProperty("warnings").EnumerateArray()];
+        Assert.Equal(count, warnings.Length);
+        Assert.All(warnings, warning => Assert.Contains("file has for n2: own.", warning.GetString(), StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task The_topology_is_replaced_as_a_whole_and_names_only_devices_that_are_there()
     {

@@ -105,7 +105,9 @@ internal static class FenceDeviceEndpoints
         uint level = config.Parameters.Any(parameter => parameter.Name == "alreadyOff") ? FeatureLevels.Tolerance : 0;
         var command = new Command { DeviceConfigure = change, RequiredLevel = level };
         await SubmitAsync(name, command, basedOn, cluster, writer, cancellation).ConfigureAwait(false);
+        FencingView before = view;
         view = await writer.After.ReadFencingAsync(cancellation).ConfigureAwait(false);
+        warnings = [.. warnings, .. DisplacedDevices.Warnings(name, before, view, engine.FileDevices)];
         KnownDevice after = view.FindDevice(name) ?? throw UnknownDevice(name, view, engine);
         request.HttpContext.Response.Headers.ETag = EntityVersions.Tag(after.Version);
         var answer = new FenceDeviceChange(writer.IsDry, present is null, DeviceDocuments.Of(after, view, engine), warnings);
