@@ -23,7 +23,9 @@ public static class LockManager
     public static async Task<LockSpace> JoinAsync(
         IMembershipClient membership, LockSpaceSettings settings, CancellationToken cancellation = default)
     {
-        MembershipSnapshot cluster = membership.Current;
+        MembershipSnapshot cluster = settings.ListensAtNodeAddress || membership.Current == MembershipSnapshot.None
+            ? await NodeAddresses.WhenCurrentAsync(membership, cancellation).ConfigureAwait(false)
+            : membership.Current;
         IPEndPoint listen = settings.ListensAtNodeAddress
             ? new(await NodeAddresses.ToListenAtAsync(cluster, settings.Logger, cancellation).ConfigureAwait(false), 0)
             : settings.ListenAddress;

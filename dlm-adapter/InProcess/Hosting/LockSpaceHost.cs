@@ -134,7 +134,10 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         // the others wait for a new member.
         _ = new LockSpaceCore(OptionsOfCore(options, new MemberId(1)));
         LockSpaceHost? host = null;
-        string endpoint = options.Advertise ?? NodeAddresses.ToAdvertise(network.EndPoint, membership.Current);
+        MembershipSnapshot cluster = options.Advertise is null && NodeAddresses.IsWildcard(network.EndPoint.Address)
+            ? await NodeAddresses.WhenCurrentAsync(membership, cancellation).ConfigureAwait(false)
+            : membership.Current;
+        string endpoint = options.Advertise ?? NodeAddresses.ToAdvertise(network.EndPoint, cluster);
         network.Attach(options.Link, endpoint);
         await NodeAddresses.WarmAsync(membership, network, endpoint, cancellation).ConfigureAwait(false);
         GroupJoinOptions join = new(options.Name, endpoint, options.RequiredEvidence)

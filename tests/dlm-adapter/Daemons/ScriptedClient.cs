@@ -10,7 +10,7 @@ internal sealed class ScriptedClient(ScriptedCluster cluster, ScriptedNode node)
 {
     public ILease Lease => node.Lease;
 
-    public MembershipSnapshot Current => cluster.SnapshotAt(node);
+    public MembershipSnapshot Current => node.Shown ?? cluster.SnapshotAt(node);
 
     /// <summary>Lock managers follow the snapshots only for drains and suspicions, so nothing else brings one.</summary>
     public async IAsyncEnumerable<MembershipSnapshot> SnapshotsAsync([EnumeratorCancellation] CancellationToken cancellation)

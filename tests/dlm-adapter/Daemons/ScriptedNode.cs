@@ -35,6 +35,8 @@ internal sealed class ScriptedNode(InMemoryNode inner)
 
     public bool IsDraining { get; private set; }
 
+    public MembershipSnapshot? Shown { get; private set; }
+
     public bool IsSuspect { get; private set; }
 
     /// <summary>Completes at the next change of <see cref="IsDraining"/>, or of a suspicion.</summary>
@@ -66,6 +68,13 @@ internal sealed class ScriptedNode(InMemoryNode inner)
     public void Drain(bool isDraining)
     {
         IsDraining = isDraining;
+        Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
+    }
+
+    /// <summary>Its clients see this instead of the cluster's state, as while a daemon replays its log.</summary>
+    public void Show(MembershipSnapshot snapshot)
+    {
+        Shown = snapshot;
         Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
     }
 

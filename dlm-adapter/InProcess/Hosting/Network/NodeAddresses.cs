@@ -16,6 +16,23 @@ internal static partial class NodeAddresses
     // Short, because the clients of a restarted lockd wait for its join. The lookups go on.
     private static readonly TimeSpan s_warmTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>
+    /// Waits until the node is a member, as a join does anyway. Before that its daemon may still be replaying the log, and then
+    /// knows no address of the node, or a former one.
+    /// </summary>
+    public static async Task<MembershipSnapshot> WhenCurrentAsync(IMembershipClient membership, CancellationToken cancellation)
+    {
+        MembershipSnapshot now = membership.Current;
+        return IsCurrent(now)
+            ? now
+            : await membership.SnapshotsAsync(cancellation).FirstAsync(IsCurrent, cancellation).ConfigureAwait(false);
+
+        // A cluster in memory has no log, and does not number its snapshots.
+        static bool IsCurrent(MembershipSnapshot view) => view.Version == 0
+            ? view != MembershipSnapshot.None
+            : view.Incarnation != default && view.Find(view.Self)?.Incarnation == view.Incarnation;
+    }
+
     /// <summary>The default: the first of the node's addresses that this process can bind, else loopback.</summary>
     public static async Task<IPAddress> ToListenAtAsync(
         MembershipSnapshot cluster, ILogger logger, CancellationToken cancellation)
@@ -112,11 +129,11 @@ internal static partial class NodeAddresses
             .OfType<EndPoint>()
             .Where(endPoint => endPoint is not IPEndPoint ip || !IsWildcard(ip.Address));
 
+    public static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+
     private static IEnumerable<EndPoint> Own(MembershipSnapshot cluster) => Of(cluster, cluster.Self);
 
     private static IPAddress Unscoped(IPAddress address) => new(address.GetAddressBytes());
-
-    private static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     private static async Task<IPAddress[]> ResolveAsync(EndPoint endPoint, CancellationToken cancellation)
     {

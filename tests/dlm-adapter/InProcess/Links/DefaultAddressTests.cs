@@ -1,4 +1,5 @@
 using System.Net;
+using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Tests.Support;
 
@@ -48,6 +49,38 @@ public sealed class DefaultAddressTests
     [InlineData("192.0.2.9:7300", "192.0.2.1:7100", "192.0.2.9:7300")]
     public void A_wildcard_is_advertised_as_the_address_of_the_node(string listener, string addresses, string advertised) =>
         Assert.Equal(advertised, NodeAddresses.ToAdvertise(IPEndPoint.Parse(listener), Connect(new(), addresses).Current));
+
+    [Theory]
+    [InlineData("not connected", false)]
+    [InlineData("not connected", true)]
+    [InlineData("not added", false)]
+    [InlineData("not added", true)]
+    [InlineData("not moved", false)]
+    [InlineData("not moved", true)]
+    [InlineData("the lease is ahead of the events", true)]
+    public async Task The_address_is_chosen_when_the_daemon_has_caught_up(string state, bool isWildcard)
+    {
+        ScriptedCluster cluster = new();
+        ScriptedNode node = cluster.AddNode("n1");
+        node.Addresses = ["127.0.0.2:7100"];
+        MembershipSnapshot present = cluster.SnapshotAt(node) with { Version = 2, Incarnation = node.Incarnation };
+        NodeSnapshot former = node.Snapshot with { Incarnation = default, Addresses = ["127.0.0.3:7100"] };
+        node.Show(state switch
+        {
+            "not connected" => MembershipSnapshot.None,
+            "not added" => present with { Version = 1, Incarnation = default, Nodes = [] },
+            "not moved" => present with { Version = 1, Incarnation = default, Nodes = [former] },
+            _ => present with { Version = 1, Nodes = [former] },
+        });
+        LockSpaceSettings settings = new() { Name = "s" };
+        settings = isWildcard ? settings with { ListenAddress = new IPEndPoint(IPAddress.Any, 0) } : settings;
+
+        Task<LockSpace> joining = LockManager.JoinAsync(cluster.Connect(node), settings);
+        node.Show(present);
+
+        await using LockSpace space = await Eventually.Ends(joining, "the join");
+        Assert.StartsWith("127.0.0.2:", Assert.Single(cluster.MembersOf("s")).Endpoint, StringComparison.Ordinal);
+    }
 
     private static ScriptedClient Connect(ScriptedCluster cluster, string addresses)
     {
