@@ -164,8 +164,10 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         Task<MembershipSnapshot> known =
             client.SnapshotsAsync(signal).FirstAsync(each => each.Find(each.Self)?.Addresses.Count > 0, signal).AsTask();
         MembershipSnapshot view = await WithoutHoldingUpBootAsync(known, Unknown, signal).ConfigureAwait(false);
+
+        // Each try reads the addresses again: a daemon that is replaying its log may still show former ones.
         Task<IPAddress[]> found = LateAddresses.OfNodeAsync(
-            NodeAddresses.Of(view, view.Self).Count(), () => NodeAddresses.LocalAsync(view, signal), signal);
+            NodeAddresses.Of(view, view.Self).Count(), () => NodeAddresses.LocalAsync(client.Current, signal), signal);
         string own = $"one of {string.Join(", ", view.Find(view.Self)!.Addresses)} to be an address of this machine";
         IPAddress[] local = await WithoutHoldingUpBootAsync(found, own, signal).ConfigureAwait(false);
         IPAddress first = local.FirstOrDefault(IPAddress.Loopback);

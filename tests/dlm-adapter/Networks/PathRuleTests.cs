@@ -60,4 +60,22 @@ public sealed class PathRuleTests
         Exception? taken = Record.Exception(() => other.Bind(IPEndPoint.Parse($"127.0.0.3:{network.EndPoint.Port}")));
         Assert.Equal((isWide, isWide ? 0 : 1), (taken is SocketException, logger.Count(4108)));
     }
+
+    [Fact]
+    public async Task A_former_address_in_the_log_does_not_keep_a_node_off_its_other_networks()
+    {
+        ScriptedCluster cluster = new();
+        ScriptedNode node = cluster.AddNode("n1");
+        node.Addresses = ["127.0.0.4:1", "127.0.0.3:1"];
+        node.Show(cluster.SnapshotAt(node) with { Version = 1 });
+        CapturingLogger logger = new();
+        NodeNetworks networks = new(() => node.Shown!, ListenScope.NodeIfFirst);
+        await using MemberNetwork network = MemberNetwork.Listen(IPEndPoint.Parse("127.0.0.2:0"), node.Id, logger, networks);
+        Assert.Equal(0, logger.Count(4108));
+
+        node.Addresses = ["127.0.0.2:1", "127.0.0.3:1"];
+        node.Show(cluster.SnapshotAt(node) with { Version = 2, Incarnation = node.Incarnation });
+
+        await Eventually.Holds(() => logger.Count(4107) == 1, "a listener on the second network");
+    }
 }

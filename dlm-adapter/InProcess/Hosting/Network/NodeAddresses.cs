@@ -26,12 +26,12 @@ internal static partial class NodeAddresses
         return IsCurrent(now)
             ? now
             : await membership.SnapshotsAsync(cancellation).FirstAsync(IsCurrent, cancellation).ConfigureAwait(false);
-
-        // A cluster in memory has no log, and does not number its snapshots.
-        static bool IsCurrent(MembershipSnapshot view) => view.Version == 0
-            ? view != MembershipSnapshot.None
-            : view.Incarnation != default && view.Find(view.Self)?.Incarnation == view.Incarnation;
     }
+
+    /// <summary>Whether the view includes the node's present join. A cluster in memory does not number its snapshots.</summary>
+    public static bool IsCurrent(MembershipSnapshot view) => view.Version == 0
+        ? view != MembershipSnapshot.None
+        : view.Incarnation != default && view.Find(view.Self)?.Incarnation == view.Incarnation;
 
     /// <summary>The default: the first of the node's addresses that this process can bind, else loopback.</summary>
     public static async Task<IPAddress> ToListenAtAsync(

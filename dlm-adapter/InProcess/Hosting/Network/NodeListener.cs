@@ -69,11 +69,18 @@ internal sealed partial class NodeListener : IAsyncDisposable
     // The node's addresses are unknown until it has joined, so the scope may be decided late.
     private IPAddress[] OwnAddresses()
     {
-        EndPoint[] own = _cluster?.Invoke() is { } view ? [.. NodeAddresses.Of(view, view.Self)] : [];
+        MembershipSnapshot view = _cluster?.Invoke() ?? MembershipSnapshot.None;
+        EndPoint[] own = [.. NodeAddresses.Of(view, view.Self)];
         if (_scope == ListenScope.NodeIfFirst && own is [var first, ..]
             && NodeAddresses.Known(first, NameCache.Shared) is not [])
         {
-            _scope = NodeAddresses.IsSameHost(first, _given, NameCache.Shared) ? ListenScope.Node : ListenScope.Given;
+            bool isFirst = NodeAddresses.IsSameHost(first, _given, NameCache.Shared);
+            if (!isFirst && !NodeAddresses.IsCurrent(view))
+            {
+                return []; // These may be former addresses.
+            }
+
+            _scope = isFirst ? ListenScope.Node : ListenScope.Given;
         }
 
         bool hasPaths = own.Length > 1 || _sockets.Count > 0;
