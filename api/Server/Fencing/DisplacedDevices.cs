@@ -14,6 +14,6 @@ internal static class DisplacedDevices
         let displaced = file.Levels(node).SelectMany(level => file.For(node, level)).Select(device => device.Name).ToArray()
         where displaced.Length > 0
         select $"Fence device '{written}' replaces the devices that the configuration file has for {node}: "
-            + $"{string.Join(", ", displaced)}. If {node} still needs them, define all its devices in one place: "
-            + "in the daemons' files or the chart's values, or with 'clusterctl device apply'.";
+            + $"{string.Join(", ", displaced)}. Make sure that the cluster's devices include all that {node} needs, "
+            + "or define this one in the daemons' files or the chart's values instead.";
 }
