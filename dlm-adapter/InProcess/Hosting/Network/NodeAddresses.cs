@@ -22,10 +22,17 @@ internal static partial class NodeAddresses
     /// </summary>
     public static async Task<MembershipSnapshot> WhenCurrentAsync(IMembershipClient membership, CancellationToken cancellation)
     {
-        MembershipSnapshot now = membership.Current;
-        return IsCurrent(now)
-            ? now
-            : await membership.SnapshotsAsync(cancellation).FirstAsync(IsCurrent, cancellation).ConfigureAwait(false);
+        if (!IsMember(membership.Current))
+        {
+            // If the snapshots end first, the join reports why.
+            _ = await membership.SnapshotsAsync(cancellation).AnyAsync(IsMember, cancellation).ConfigureAwait(false);
+        }
+
+        return membership.Current;
+
+        // A caller's own client may never fill in its snapshots, so its lease is enough.
+        bool IsMember(MembershipSnapshot view) =>
+            IsCurrent(view) || (membership is not MembershipClient && membership.Lease.IsHeld);
     }
 
     /// <summary>Whether the view includes the node's present join. A cluster in memory does not number its snapshots.</summary>

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Sockets;
 using Cluster.Client;
+using Cluster.Client.Protocol;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Tests.Support;
 
@@ -57,7 +59,6 @@ public sealed class DefaultAddressTests
     [InlineData("not added", true)]
     [InlineData("not moved", false)]
     [InlineData("not moved", true)]
-    [InlineData("the lease is ahead of the events", true)]
     public async Task The_address_is_chosen_when_the_daemon_has_caught_up(string state, bool isWildcard)
     {
         ScriptedCluster cluster = new();
@@ -69,17 +70,64 @@ public sealed class DefaultAddressTests
         {
             "not connected" => MembershipSnapshot.None,
             "not added" => present with { Version = 1, Incarnation = default, Nodes = [] },
-            "not moved" => present with { Version = 1, Incarnation = default, Nodes = [former] },
-            _ => present with { Version = 1, Nodes = [former] },
+            _ => present with { Version = 1, Incarnation = default, Nodes = [former] },
         });
         LockSpaceSettings settings = new() { Name = "s" };
         settings = isWildcard ? settings with { ListenAddress = new IPEndPoint(IPAddress.Any, 0) } : settings;
+        node.Lease.RunOut();
 
         Task<LockSpace> joining = LockManager.JoinAsync(cluster.Connect(node), settings);
         node.Show(present);
+        node.Lease.Renew();
 
         await using LockSpace space = await Eventually.Ends(joining, "the join");
         Assert.StartsWith("127.0.0.2:", Assert.Single(cluster.MembersOf("s")).Endpoint, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_lease_that_is_ahead_of_the_events_does_not_end_the_wait()
+    {
+        using TemporaryFolder folder = new();
+        using Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(new UnixDomainSocketEndPoint(folder["m.sock"]));
+        listener.Listen();
+        await using MembershipClient client = MembershipClient.Start(folder["m.sock"]);
+        using Socket daemon = await Eventually.Ends(listener.AcceptAsync(), "the connection");
+        LeaseUpdate lease = new() { Incarnation = 2, DeadlineNs = BootTime.Now.Nanoseconds + 600_000_000_000 };
+        Send(new() { Welcome = new() { Node = 1, Lease = lease, Snapshot = new() } });
+        await Eventually.Holds(() => client.Current.HoldsLease, "the lease");
+
+        Task<MembershipSnapshot> waiting = NodeAddresses.WhenCurrentAsync(client, CancellationToken.None);
+        Send(new() { Event = new() { Index = 1, NodeAdded = new() { Node = 1, Addresses = { "127.0.0.2:7100" } } } });
+        Send(new() { Event = new() { Index = 2, NodeUp = new() { Node = 1, Incarnation = 2 } } });
+
+        MembershipSnapshot view = await Eventually.Ends(waiting, "the wait");
+        Assert.Equal("127.0.0.2:9", NodeAddresses.ToAdvertise(new IPEndPoint(IPAddress.Any, 9), view));
+
+        void Send(ServerMessage message) => daemon.Send(MemberFrames.Encode(message));
+    }
+
+    [Theory]
+    [InlineData("no incarnation", false)]
+    [InlineData("no incarnation", true)]
+    [InlineData("no nodes", false)]
+    public async Task A_callers_own_client_joins_with_incomplete_snapshots(string gap, bool isLeaseLate)
+    {
+        ScriptedCluster cluster = new();
+        ScriptedNode node = cluster.AddNode("n1");
+        MembershipSnapshot whole = cluster.SnapshotAt(node) with { Version = 1, Incarnation = node.Incarnation };
+        node.Show(gap == "no nodes" ? whole with { Nodes = [] } : whole with { Incarnation = default });
+        if (isLeaseLate)
+        {
+            node.Lease.RunOut();
+        }
+
+        Task<LockSpace> joining = LockManager.JoinAsync(cluster.Connect(node), new() { Name = "s" });
+        node.Lease.Renew();
+        node.Show(node.Shown! with { Version = 2 });
+
+        await using LockSpace space = await Eventually.Ends(joining, "the join");
+        Assert.Single(cluster.MembersOf("s"));
     }
 
     private static ScriptedClient Connect(ScriptedCluster cluster, string addresses)
