@@ -13,8 +13,11 @@ public static class ReleaseHistory
     /// <summary>0.7.0.</summary>
     public const string V070 = "80adadd2";
 
+    /// <summary>0.8.0.</summary>
+    public const string V080 = "290497de";
+
     /// <summary>Oldest first.</summary>
-    public static IReadOnlyList<string> All { get; } = [V060, V070];
+    public static IReadOnlyList<string> All { get; } = [V060, V070, V080];
 
     public static string Latest => All[^1];
 
