@@ -97,11 +97,25 @@ public static class FeatureLevels
     /// <summary>A node whose lease has expired is suspect for <see cref="MembershipTiming.Tolerance"/> (L5).</summary>
     public const uint Tolerance = 12;
 
+    /// <summary>What came with release 0.9.0. An operator may hold a cluster below it for as long as they like.</summary>
+    public const uint Rollback = 13;
+
     /// <summary>The highest level that this build understands.</summary>
-    public const uint Understood = Tolerance;
+    public const uint Understood = Rollback;
 
     /// <summary>What every release understands. A new cluster goes there before its first lease, and waits for no node.</summary>
     public const uint Baseline = Renewal;
+
+    /// <summary>The highest level that a release supports. A later release than this one supports at least as much.</summary>
+    public static uint OfRelease(Version release) => (release.Major, release.Minor) switch
+    {
+        (0, < 6) => First,
+        (0, 6) => Renewal,
+        (0, 7) => EarnedEvidence,
+        (0, 8) => Tolerance,
+        (0, 9) => Rollback,
+        _ => Understood,
+    };
 
     /// <summary>
     /// The level that a command needs, by its kind and by the fields that it uses; 0 when every build knows it. A node stamps

@@ -24,7 +24,7 @@ internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce 
 
         uint level = Math.Min(state.CommonFeatureLevel, options.FeatureLevel);
         level = IsForming(now) ? Math.Min(level, FeatureLevels.Baseline) : level;
-        if (level <= state.FeatureLevel || (level <= _proposed && now < _proposeAgainAt))
+        if (level <= state.FeatureLevel || (level <= _proposed && now < _proposeAgainAt) || MayBeGoingBack())
         {
             return;
         }
@@ -39,6 +39,12 @@ internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce 
         Command command = new() { AtUnixMs = wallClockMs, Proposer = options.Self.Value, FeatureRaise = raise };
         log.TryPropose(command.ToByteArray(), now, out _);
     }
+
+    /// <summary>
+    /// A daemon may be restarting into the older release. An entry that is not applied yet may announce that, or be a hold.
+    /// </summary>
+    private bool MayBeGoingBack() => state.FeatureLevel >= FeatureLevels.Restarts
+        && (log.Status.LastIndex > state.AppliedIndex || state.Nodes.Any(node => node.IsRestarting));
 
     private bool IsForming(MonotonicTime now) =>
         now < log.Status.LeaderSince + settings.Timing.StartupGrace && state.Nodes.Any(node => node.State == NodeLifeState.Absent);

@@ -130,8 +130,8 @@ public sealed partial class ClusterState
     public GroupRecord? FindGroup(string name) => _groups.Find(name);
 
     /// <summary>
-    /// The highest level to which the cluster could go now: what every node understands whose newest incarnation is not over by
-    /// its own wish. One that is down may come back with the same build, so it counts with what it said when it joined.
+    /// The highest level to which the cluster could go now: what every node understands that has ever joined, unless an operator
+    /// holds the level. One that is away may come back with the same build, so it counts with what it last reported.
     /// </summary>
     public uint CommonFeatureLevel => _features.CommonFeatureLevel;
 

@@ -13,17 +13,25 @@ internal sealed class FeatureGate(StateContext context, RequestHistory requests,
             uint lowest = uint.MaxValue;
             foreach (NodeRecord node in nodes.All)
             {
-                lowest = HoldsBack(node) ? Math.Min(lowest, node.FeatureLevel) : lowest;
+                lowest = Math.Min(lowest, LimitOf(node));
             }
 
             return lowest == uint.MaxValue ? context.FeatureLevel : Math.Max(lowest, context.FeatureLevel);
         }
     }
 
-    /// <summary>Whether the cluster is at a level, or gets there without an upgrade of this build or of a member.</summary>
+    /// <summary>Whether the cluster is at a level, or gets there without an upgrade or an operator.</summary>
     public bool CanReach(uint level) =>
         level <= context.FeatureLevel || (level <= context.UnderstoodLevel && !IsHeldBelow(level));
 
+    /// <summary>Whether <see cref="Raise"/> would accept a level.</summary>
+    public bool Admits(uint level) =>
+        level <= context.UnderstoodLevel && !nodes.All.Any(node => HoldsBack(node) && node.FeatureLevel < level);
+
+    /// <remarks>
+    /// This must refuse no more than the released builds do: after a downgrade they replay the log, and stop at a raise that they
+    /// would have accepted. Nodes that have left and an operator's hold therefore keep the leader from proposing it.
+    /// </remarks>
     public CommandOutcome Raise(FeatureRaise raise)
     {
         if (raise.Level <= context.FeatureLevel)
@@ -96,7 +104,12 @@ internal sealed class FeatureGate(StateContext context, RequestHistory requests,
             + "upgrade clusterd on all nodes before using it");
 
     // Apart, because its closure is allocated on entry, and each reading of the settings asks CanReach.
-    private bool IsHeldBelow(uint level) => nodes.All.Any(node => HoldsBack(node) && node.FeatureLevel < level);
+    private bool IsHeldBelow(uint level) => nodes.All.Any(node => LimitOf(node) < level);
+
+    /// <summary>The highest level that a node lets the cluster rise to. The release of one that never joined is unknown.</summary>
+    private static uint LimitOf(NodeRecord node) => Math.Min(
+        node.State == NodeLifeState.Absent ? uint.MaxValue : node.FeatureLevel,
+        node.Labels.ContainsKey(NodeLabels.UpgradeHold) ? FeatureLevels.Baseline : uint.MaxValue);
 
     private static bool HoldsBack(NodeRecord node) =>
         node.State is NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced;

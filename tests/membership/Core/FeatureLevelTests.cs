@@ -51,7 +51,7 @@ public sealed class FeatureLevelTests
     }
 
     [Fact]
-    public void A_node_that_left_by_its_own_wish_does_not_count()
+    public void A_released_log_that_raised_the_level_past_a_node_that_had_left_replays_as_it_did()
     {
         ClusterState state = NewState();
         Join(state, 1, 2);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Tests.Support;
@@ -83,9 +84,13 @@ public sealed class FeatureLevelTests
 
         await AllKnowAllAsync(cluster);
 
-        // It says farewell, and what is committed next reaches it while it still runs: nobody holds the level back any more.
+        // It says farewell, and what is committed next reaches it while it still runs. A leader of 0.8.0 proposes this raise.
         var leave = new Command { NodeLeave = new NodeLeave { Node = 3, Incarnation = old.Runtime.Status.Incarnation.Value } };
         Task farewell = old.Runtime.SubmitAsync(leave, CancellationToken.None);
+        await Eventually.Gives(
+            async () => (await cluster[1].Runtime.SubmitAsync(
+                new Command { FeatureRaise = new() { Level = FeatureLevels.Understood } }, default)).Accepted ? "raised" : null,
+            "the raise");
         await Eventually.Ends(old.Runtime.Completion, "the old node to end by itself");
 
         Assert.True(await old.StopAsync(), string.Join('\n', old.Log.Lines));
@@ -94,6 +99,32 @@ public sealed class FeatureLevelTests
         await Eventually.Holds(
             () => new[] { cluster[1], cluster[2] }.All(node => node.Runtime.Status.FeatureLevel == FeatureLevels.Understood), "the level to be raised");
         await farewell.ContinueWith(static _ => { }, TaskScheduler.Default);
+    }
+
+    [Theory]
+    [InlineData(ConsensusEngine.BuiltIn)]
+    [InlineData(ConsensusEngine.DotNext)]
+    public async Task The_last_old_node_can_leave_and_return_until_it_is_upgraded(ConsensusEngine engine)
+    {
+        await using var cluster = new TestCluster(engine: engine);
+        TestNode old = cluster[3];
+        old.Options = old.Options with { FeatureLevel = FeatureLevels.Tolerance };
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
+        await ReachAsync(FeatureLevels.Tolerance);
+
+        foreach (uint level in (uint[])[FeatureLevels.Tolerance, FeatureLevels.Understood])
+        {
+            Assert.True(await old.StopAsync(), string.Join('\n', old.Log.Lines));
+            old.Options = old.Options with { FeatureLevel = level };
+            await old.StartAsync();
+            await ReachAsync(level);
+        }
+
+        async Task ReachAsync(uint level)
+        {
+            await cluster.WaitUntilUpAsync();
+            await Eventually.Holds(() => cluster.Nodes.All(node => node.Runtime.Status.FeatureLevel == level), $"level {level}");
+        }
     }
 
     /// <summary>Waits until every node has applied everybody's join.</summary>

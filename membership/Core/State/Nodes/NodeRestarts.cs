@@ -26,7 +26,7 @@ internal sealed class NodeRestarts(
         if (context.FeatureLevel < FeatureLevels.Restarts)
         {
             string lack = $"that needs feature level {FeatureLevels.Restarts}, and the cluster runs at {context.FeatureLevel}";
-            return features.CanReach(FeatureLevels.Restarts)
+            return features.Admits(FeatureLevels.Restarts)
                 ? new($"{lack} until all nodes have joined or the startup grace ends; wait for that", IsTemporary: true)
                 : new($"{lack}; upgrade clusterd on all nodes first");
         }
