@@ -14,8 +14,8 @@ internal static class BackupFit
     /// <exception cref="RecoveryException">The backup holds no state that this release understands.</exception>
     public static void Require(Backup backup, EngineTraits engine)
     {
-        int nodes = BackupContents.Of(backup).Nodes.Count;
-        SavedState state = SavedState.Parser.ParseFrom(backup.State.Span);
+        SavedState state = BackupContents.Parse(backup.State);
+        int nodes = state.Nodes.Count;
         QuorumPolicy quorum = state.Settings?.Settings is { } given ? ClusterSettings.From(given).Quorum : new QuorumPolicy();
         string[] refusals =
         [

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using FeatureLevels = Cluster.Membership.FeatureLevels;
 
 namespace Cluster.Api.Server.Settings;
 
@@ -12,9 +13,17 @@ internal static class OlderCallers
 
     /// <summary>The document as the caller can read it.</summary>
     public static SettingsDocument Fit(SettingsDocument document, IHeaderDictionary headers) =>
-        headers.UserAgent.Count + headers.Accept.Count + headers.AcceptEncoding.Count > 0 ? document : document with
+        !IsNameless(headers) ? document : document with
         {
             Values = SettingsKeys.Without(document.Values, s_laterKeys, out _),
             Given = SettingsKeys.Without(document.Given, s_laterKeys, out _),
         };
+
+    /// <summary>Whether the caller is a clusterctl that fails on a backup of this feature level. 0.8.0 names itself.</summary>
+    public static bool RefusesBackupAt(uint level, IHeaderDictionary headers) => IsNameless(headers)
+        ? level > FeatureLevels.EarnedEvidence
+        : level > FeatureLevels.Tolerance && headers.UserAgent.ToString().StartsWith("clusterctl/0.8.", StringComparison.Ordinal);
+
+    private static bool IsNameless(IHeaderDictionary headers) =>
+        headers.UserAgent.Count + headers.Accept.Count + headers.AcceptEncoding.Count == 0;
 }

@@ -37,6 +37,13 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
         Backup backup = result.GetValue(_check) ? BackupFile.Read(file) : await TakeAsync(file, result, cancellation).ConfigureAwait(false);
         var document = new BackupDocument(file, backup.Head, BackupContents.Of(backup));
         await console.Out.WriteLineAsync(result.GetValue(common.Json) ? JsonSerializer.Serialize(document, RecoveryJson.Default.BackupDocument) : Text(document)).ConfigureAwait(false);
+        if (document.Contents.FeatureLevel > Membership.FeatureLevels.Understood && !result.GetValue(common.Json))
+        {
+            await console.Out.WriteLineAsync(
+                Line($"feature level {document.Contents.FeatureLevel}: restoring it needs the cluster's release of clusterctl"))
+                .ConfigureAwait(false);
+        }
+
         return ExitCode.Ok;
     }
 

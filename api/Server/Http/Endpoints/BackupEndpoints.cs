@@ -3,6 +3,7 @@ using System.Net.Mime;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
+using Cluster.Api.Server.Settings;
 using Cluster.Recovery;
 
 namespace Cluster.Api.Server.Http.Endpoints;
@@ -20,10 +21,14 @@ internal static class BackupEndpoints
             + "cluster from it.")
         .Produces<byte[]>(200, MediaTypeNames.Application.Octet);
 
-    private static async Task<IResult> GetBackupAsync(ICluster cluster, CancellationToken cancellation)
+    private static async Task<IResult> GetBackupAsync(HttpRequest request, ICluster cluster, CancellationToken cancellation)
     {
         StateCopy copy = await cluster.CopyStateAsync(cancellation).ConfigureAwait(false);
-        var head = new BackupHead(cluster.Name, copy.Node, TimeProvider.System.GetUtcNow(), copy.Index, copy.State.Length);
+        uint level = (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).FeatureLevel;
+        var head = new BackupHead(cluster.Name, copy.Node, TimeProvider.System.GetUtcNow(), copy.Index, copy.State.Length)
+        {
+            MasksLevel = OlderCallers.RefusesBackupAt(level, request.Headers),
+        };
         return Results.Stream(
             target => BackupFile.WriteAsync(target, head, copy.State, cancellation),
             MediaTypeNames.Application.Octet,

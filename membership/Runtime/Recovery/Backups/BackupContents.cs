@@ -37,11 +37,11 @@ public sealed record BackupContents
     /// <summary>How many events.</summary>
     public required int Events { get; init; }
 
-    /// <summary>Looks at what a backup holds.</summary>
-    /// <exception cref="RecoveryException">It is not what a release up to this one writes.</exception>
+    /// <summary>Looks at what a backup holds, even one of a later release, which this one can't restore.</summary>
+    /// <exception cref="RecoveryException">It holds no cluster state.</exception>
     public static BackupContents Of(Backup backup)
     {
-        SavedState state = Parse(backup.State);
+        SavedState state = ParseAnyLevel(backup.State);
         return new BackupContents
         {
             Founding = Membership.Founding.In(backup.State).Number,
@@ -57,18 +57,23 @@ public sealed record BackupContents
         };
     }
 
-    internal static SavedState Parse(ReadOnlyMemory<byte> state)
+    private static SavedState ParseAnyLevel(ReadOnlyMemory<byte> state)
     {
-        SavedState saved;
         try
         {
-            saved = SavedState.Parser.ParseFrom(state.Span);
+            return SavedState.Parser.ParseFrom(state.Span);
         }
         catch (InvalidProtocolBufferException e)
         {
             throw new RecoveryException("the file is intact, but holds no cluster state; another program made it", e);
         }
+    }
 
+    /// <summary>The state of a backup that is to be restored.</summary>
+    /// <exception cref="RecoveryException">It is not what a release up to this one writes.</exception>
+    public static SavedState Parse(ReadOnlyMemory<byte> state)
+    {
+        SavedState saved = ParseAnyLevel(state);
         return saved.FeatureLevel <= FeatureLevels.Understood
             ? saved
             : throw new RecoveryException(

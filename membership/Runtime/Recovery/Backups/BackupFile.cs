@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Cluster.Linux;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Recovery;
 
@@ -16,6 +17,11 @@ namespace Cluster.Recovery;
 ///     32 bytes  SHA-256 of all before
 /// </code>
 /// </summary>
+/// <remarks>
+/// <c>clusterctl backup</c> of 0.8.0 and before fails on a state above its feature level. For it, the whole state is followed by
+/// one more <c>feature_level</c> of 0 (<see cref="BackupHead.MasksLevel"/>), and in protobuf the last value counts. Those releases
+/// save and verify such a file. They refuse to restore level 0, so they can't drop what they do not know.
+/// </remarks>
 public static class BackupFile
 {
     /// <summary>What a state may have at most; the log takes no greater snapshot.</summary>
@@ -28,12 +34,15 @@ public static class BackupFile
 
     private static ReadOnlySpan<byte> Magic => "CLSTRBAK"u8;
 
+    private static ReadOnlySpan<byte> LevelMask => [SavedState.FeatureLevelFieldNumber << 3, 0];
+
     /// <summary>Writes a backup in steps, so that a slow reader holds up nobody else.</summary>
     /// <exception cref="OperationCanceledException">The token was signalled.</exception>
     /// <exception cref="IOException">It can't be written.</exception>
     public static async Task WriteAsync(Stream target, BackupHead head, ReadOnlyMemory<byte> state, CancellationToken cancellation)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        state = head.MasksLevel ? (byte[])[.. state.Span, .. LevelMask] : state;
         byte[] first = Begin(head with { Bytes = state.Length });
         hash.AppendData(first);
         await target.WriteAsync(first, cancellation).ConfigureAwait(false);
@@ -108,7 +117,10 @@ public static class BackupFile
         byte[] digest = hash.GetHashAndReset();
         byte[] written = new byte[digest.Length];
         file.ReadExactly(written);
-        return written.AsSpan().SequenceEqual(digest) ? new Backup(head, state, digest) : throw Damaged(path, "its checksum does not match its contents");
+        int maskBytes = head.MasksLevel && state.AsSpan().EndsWith(LevelMask) ? LevelMask.Length : 0;
+        return written.AsSpan().SequenceEqual(digest)
+            ? new Backup(head, state.AsMemory(..^maskBytes), digest)
+            : throw Damaged(path, "its checksum does not match its contents");
     }
 
     private static byte[] Begin(BackupHead head)

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Cluster.Recovery;
 
 /// <summary>What a backup says of itself.</summary>
@@ -6,4 +8,9 @@ namespace Cluster.Recovery;
 /// <param name="TakenAt">When.</param>
 /// <param name="Index">The last log index whose effect it holds.</param>
 /// <param name="Bytes">The length of the state.</param>
-public sealed record BackupHead(string Cluster, string Node, DateTimeOffset TakenAt, ulong Index, long Bytes);
+public sealed record BackupHead(string Cluster, string Node, DateTimeOffset TakenAt, ulong Index, long Bytes)
+{
+    /// <summary>Whether the file hides the state's feature level from older releases: see <see cref="BackupFile"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MasksLevel { get; init; }
+}
