@@ -52,6 +52,9 @@ scriptlets() {
 prerm upgrade %{version}
 [ $? -eq 0 ] || { postinst abort-upgrade; exit 1; }
 SH
+  # In a downgrade only a trigger of this package runs early enough, and it is not given the incoming version. Later releases
+  # check the feature level in their own %pre. The first with an RPM was 0.8.0.
+  scriptlet 'triggerprein -- clusterd < 0.9.0' prerm <<<'prerm admit 0.8.0'
   scriptlet post postinst <<'SH'
 [ "$1" -gt 1 ] || postinst configure
 SH

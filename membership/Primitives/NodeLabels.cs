@@ -8,4 +8,10 @@ public static class NodeLabels
 
     /// <summary>Nodes with the same value can fail together, as a rack does. The votes are spread over the values.</summary>
     public const string FailureDomain = "failure-domain";
+
+    /// <summary>
+    /// While any node has it, the feature level does not rise. Its value names who set it. It is a label because the release
+    /// that an operator may go back to must replicate it, and keep it in its snapshots.
+    /// </summary>
+    public const string UpgradeHold = "upgrade-hold";
 }

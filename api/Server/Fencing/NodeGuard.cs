@@ -152,12 +152,9 @@ internal sealed partial class NodeGuard : IDisposable
     }
 
     /// <summary>Why the program that a restart would execute can't take over the open watchdog; null if it can.</summary>
-    public async Task<RestartRefusal?> CheckNextProgramAsync() => await _host.CanNextInheritAsync().ConfigureAwait(false) switch
-    {
-        true => null,
-        false => new("a release before 0.8.0 can't take over the open watchdog; stop clusterd and start it instead"),
-        null => new("the installed clusterd did not report its version; check 'clusterd --version'", IsTemporary: true),
-    };
+    public RestartRefusal? CheckNextProgram(Version next) => _host.CanInherit(next)
+        ? null
+        : new("a release before 0.8.0 can't take over the open watchdog; stop clusterd and start it instead");
 
     /// <summary>How it is doing, for people.</summary>
     public WatchdogDocument Document()

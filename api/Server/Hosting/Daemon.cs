@@ -129,7 +129,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger(FenceDriver.LogCategory)) { Cluster = _configuration.Cluster };
         string? bootId = Environment.GetEnvironmentVariable(BootIdVariable) is { Length: > 0 } given ? given : null;
         using NodeGuard? guard = NodeGuard.Arm(_configuration, _means, bootId, loggers);
-        var restarter = new Restarter(_configuration, guard, log);
+        var restarter = new Restarter(_configuration, guard, _means.ReadNextVersion, log);
         await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, restarter, driver, log), driver, loggers, hurry).ConfigureAwait(false);
         try
         {

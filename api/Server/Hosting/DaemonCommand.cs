@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing.Watchdog;
@@ -17,6 +18,7 @@ internal static class DaemonCommand
     private const int Failed = 1;
     public const int Usage = 2;
     private const int NotLeft = 3;
+    private const int TooOld = 4;
     private const int TryAgain = 75;
 
     /// <summary>For all that follows the watchdog's last pet. What has not ended by then is cut off, as in a crash.</summary>
@@ -31,6 +33,12 @@ internal static class DaemonCommand
         var restart = new Option<bool>("--restart")
         {
             Description = "Restart the running daemon in place, keeping its members and their locks. With --check, only ask whether it can.",
+        };
+        var release = new Option<Version?>("--check-release")
+        {
+            Description = "Ask the running daemon whether this release could run in its cluster. Exits with 4 if it is too old.",
+            HelpName = "VERSION",
+            CustomParser = ParseRelease,
         };
         var afterExit = new Option<bool>(ExposureRule.AfterExitFlag)
         {
@@ -53,6 +61,7 @@ internal static class DaemonCommand
             level,
             check,
             restart,
+            release,
             afterExit,
             handOver,
             stopSocket,
@@ -63,6 +72,12 @@ internal static class DaemonCommand
                 && (result.GetResult(check) is { Implicit: false } || result.GetResult(restart) is { Implicit: false }))
             {
                 result.AddError("--after-exit can't be combined with --check or --restart.");
+            }
+
+            if (result.GetResult(release) is not null
+                && (result.GetResult(afterExit) is { Implicit: false } || result.GetResult(restart) is { Implicit: false }))
+            {
+                result.AddError("--check-release can't be combined with --restart or --after-exit.");
             }
         });
         root.SetAction((result, _) => result.GetValue(afterExit)
@@ -75,9 +90,22 @@ internal static class DaemonCommand
                     HandsOver = result.GetValue(handOver),
                     StopSocket = result.GetValue(stopSocket) is { } path ? Path.GetFullPath(path) : null,
                 },
-                result.GetValue(check),
-                result.GetValue(restart)));
+                configuration => result.GetValue(release) is { } version ? CheckReleaseAsync(configuration, version)
+                    : result.GetValue(restart) ? RestartAsync(configuration, isDry: result.GetValue(check))
+                    : result.GetValue(check) ? CheckAsync(configuration)
+                    : ServeAsync(configuration)));
         return root;
+    }
+
+    private static Version? ParseRelease(ArgumentResult argument)
+    {
+        Version? release = ReleaseFit.Parse(argument.Tokens[0].Value);
+        if (release is null)
+        {
+            argument.AddError("--check-release needs a version, such as 0.8.0.");
+        }
+
+        return release;
     }
 
     /// <summary>The prefix is a priority for the journal; sd-daemon(3).</summary>
@@ -85,12 +113,11 @@ internal static class DaemonCommand
         Console.Error.WriteLine(Environment.GetEnvironmentVariable("JOURNAL_STREAM") is null ? line : $"<2>{line}");
 
     private static async Task<int> RunAsync(
-        string file, Func<DaemonConfiguration, DaemonConfiguration> applyOptions, bool check, bool restart)
+        string file, Func<DaemonConfiguration, DaemonConfiguration> applyOptions, Func<DaemonConfiguration, Task<int>> run)
     {
         try
         {
-            DaemonConfiguration configuration = applyOptions(ConfigurationFile.Load(file));
-            return await (restart ? RestartAsync(configuration, check) : check ? CheckAsync(configuration) : ServeAsync(configuration)).ConfigureAwait(false);
+            return await run(applyOptions(ConfigurationFile.Load(file))).ConfigureAwait(false);
         }
         catch (ConfigurationException error)
         {
@@ -126,8 +153,22 @@ internal static class DaemonCommand
         return 0;
     }
 
+    private static async Task<int> CheckReleaseAsync(DaemonConfiguration configuration, Version release)
+    {
+        uint level = await RestartClient.ReadLevelAsync(configuration.MemberSocket).ConfigureAwait(false);
+        string? objection = ReleaseFit.Objection(release, level);
+        await Console.Out.WriteLineAsync(objection ?? $"release {release} can run at feature level {level}").ConfigureAwait(false);
+        return objection is null ? 0 : TooOld;
+    }
+
     private static async Task<int> RestartAsync(DaemonConfiguration configuration, bool isDry)
     {
+        if (isDry && RefusedPackage.IsBeingInstalled())
+        {
+            await Console.Error.WriteLineAsync($"clusterd: {RefusedPackage.Reason}").ConfigureAwait(false);
+            return TryAgain;
+        }
+
         // This is the program that the daemon will execute: it must be able to start with this configuration.
         await Daemon.Create(configuration).DisposeAsync().ConfigureAwait(false);
         if (await new Prerequisites(configuration, GuardMeans.Machine).MissingAsync().ConfigureAwait(false) is { } missing)

@@ -69,6 +69,7 @@ internal sealed class MemberHandshake(IMemberHost host)
             Snapshot = snapshot,
             TracksHolders = true,
             ChecksKinds = true,
+            FeatureLevel = host.FeatureLevel,
             KernelGroups = true,
             Restarts = true,
             EventsAfter = new Position { Index = after.Index, Ordinal = after.Ordinal },

@@ -10,8 +10,8 @@ public sealed class RpmTests(DebianPackage package)
 {
     private static readonly string[] s_steps =
     [
-        "install_and_start", "upgrade_under_a_lock", "refuse_while_the_node_cannot_leave", "replace_by_leaving", "remove",
-        "install_again",
+        "install_and_start", "refuse_a_release_that_is_too_old", "upgrade_under_a_lock", "refuse_while_the_node_cannot_leave",
+        "replace_by_leaving", "remove", "install_again",
     ];
 
     [Fact]
@@ -27,6 +27,9 @@ public sealed class RpmTests(DebianPackage package)
             dpkg-deb --extract '{await package.GetAsync()}' newer
             echo '# new in this version' >> newer/etc/cluster/lockd.env
             mv "$('{RepositoryLayout.Root}/packaging/rpm.sh' clusterd 99 amd64 newer .)" host/newer.rpm
+            # Only its scripts run, so it needs none of the release's programs.
+            git -C '{RepositoryLayout.Root}' archive {ReleaseHistory.V080} packaging LICENSE | tar -x
+            mv "$(packaging/rpm.sh clusterd 0.8.0 amd64 newer .)" host/older.rpm
             """);
         try
         {

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# The steps of RpmTests, for a guest's shell with the functions 'await' and 'shows'. The current folder has first.rpm and
-# newer.rpm. The guest's rpm knows of no other package, hence --nodeps.
+# The steps of RpmTests, for a guest's shell with the functions 'await' and 'shows'. The current folder has older.rpm,
+# first.rpm and newer.rpm. The guest's rpm knows of no other package, hence --nodeps.
 
 install_and_start() {
   rpm --install --nodeps first.rpm
@@ -11,6 +11,14 @@ install_and_start() {
   clusterctl install /root/solo/n1.share
   cp /etc/cluster/lockd.env /root/
   serves
+}
+
+refuse_a_release_that_is_too_old() {
+  if rpm --upgrade --oldpackage --nodeps older.rpm 2>/run/refusal; then return 1; fi
+  shows 'because it is too old' cat /run/refusal
+  test "$(rpm --query clusterd)" = "$(rpm --query --package first.rpm)"
+  serves
+  test "$(node_events)" = node-up
 }
 
 upgrade_under_a_lock() {

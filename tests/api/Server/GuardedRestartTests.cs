@@ -34,8 +34,10 @@ public sealed class GuardedRestartTests : IDisposable
         Configure("6s");
         Assert.Contains("watchdog or poisonPill has changed", (await AskAsync(isDry: false))?.Reason, StringComparison.Ordinal);
         Configure("5s");
-        _machine.NextVersion = "0.7.0+80adadd2\n";
-        Assert.Contains("before 0.8.0", (await AskAsync(isDry: false))?.Reason, StringComparison.Ordinal);
+        _machine.NextVersion = "0.8.0+290497de\n";
+        Assert.Contains("0.8.0 supports feature level 12", (await AskAsync(isDry: false))?.Reason, StringComparison.Ordinal);
+        _machine.NextVersion = "Segmentation fault";
+        Assert.Contains("did not report its version", (await AskAsync(isDry: false))?.Reason, StringComparison.Ordinal);
         _machine.NextVersion = "0.10.0\n";
         bool? hadApi = null;
         _device.Closed = () => hadApi ??= Accepts(_folder["api.sock"]);

@@ -85,9 +85,6 @@ internal sealed class GuardHost(WatchdogConfiguration watchdog, GuardMeans means
             ? WatchdogExposure.ResetNotPermitted
             : ExposureRule.Judge(await means.ReadFacts(cancellation).ConfigureAwait(false), name, means.KernelNameOf);
 
-    /// <summary>Whether the program that a restart would execute takes over an open watchdog; null if that is unknown.</summary>
-    public async Task<bool?> CanNextInheritAsync() => KernelName is null ? true
-        : Version.TryParse((await means.ReadNextVersion().ConfigureAwait(false))?.Split('+', '-')[0], out Version? version)
-            ? version >= new Version(0, 8)
-            : null;
+    /// <summary>Whether the program that a restart would execute takes over an open watchdog.</summary>
+    public bool CanInherit(Version next) => KernelName is null || next >= new Version(0, 8);
 }

@@ -41,6 +41,24 @@ internal static class RestartClient
         }
     }
 
+    /// <summary>The cluster's feature level, as the running daemon knows it.</summary>
+    /// <exception cref="IOException">The daemon did not answer.</exception>
+    public static async Task<uint> ReadLevelAsync(string socket)
+    {
+        using var timeout = new CancellationTokenSource(s_answerTimeout);
+        string advice = $"no daemon reported the feature level on {socket}; check that one of 0.9.0 or later runs";
+        try
+        {
+            ServerMessage? first =
+                await TalkAsync(socket, null, timeout.Token).FirstOrDefaultAsync(timeout.Token).ConfigureAwait(false);
+            return first is { Welcome.FeatureLevel: > 0 and var level } ? level : throw new IOException(advice);
+        }
+        catch (Exception e) when (e is OperationCanceledException or SocketException)
+        {
+            throw new IOException(advice, e);
+        }
+    }
+
     /// <summary>Unless it is dry or refused, returns when the daemon has closed the connection.</summary>
     private static async Task<(ulong Incarnation, RestartRefusal? Refusal)> AskAsync(string socket, bool isDry)
     {

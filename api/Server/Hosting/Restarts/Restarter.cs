@@ -6,7 +6,8 @@ using Cluster.Runtime;
 namespace Cluster.Api.Server.Hosting;
 
 /// <summary>Decides on requests to restart the daemon without ending its incarnation, and prepares the restart.</summary>
-internal sealed partial class Restarter(DaemonConfiguration configuration, NodeGuard? guard, ILogger log)
+internal sealed partial class Restarter(
+    DaemonConfiguration configuration, NodeGuard? guard, Func<Task<string?>> readNextVersion, ILogger log)
 {
     private const int WatchdogLooks = 30;
 
@@ -55,11 +56,9 @@ internal sealed partial class Restarter(DaemonConfiguration configuration, NodeG
         RestartRefusal? refusal;
         try
         {
-            refusal = Objection()
-                ?? (guard is null ? null : await guard.CheckNextProgramAsync().ConfigureAwait(false))
-                ?? await _runtime!.PrepareRestartAsync(configuration.RestartGrace, isDry: true).ConfigureAwait(false)
-                ?? await WaitForWatchdogAsync().ConfigureAwait(false)
-                ?? (isDry ? null : await _runtime.PrepareRestartAsync(configuration.RestartGrace, isDry).ConfigureAwait(false));
+            refusal = Objection() ?? (ReleaseFit.Parse(await readNextVersion().ConfigureAwait(false)) is { } next
+                ? await PrepareForAsync(next, isDry).ConfigureAwait(false)
+                : new("the installed clusterd did not report its version; check 'clusterd --version'", IsTemporary: true));
         }
         catch (RuntimeStoppedException)
         {
@@ -72,6 +71,33 @@ internal sealed partial class Restarter(DaemonConfiguration configuration, NodeG
         }
 
         return refusal;
+    }
+
+    private async Task<RestartRefusal?> PrepareForAsync(Version next, bool isDry)
+    {
+        NodeRuntime runtime = _runtime!;
+        RestartRefusal? refusal = await CheckLevelAsync(next).ConfigureAwait(false)
+            ?? guard?.CheckNextProgram(next)
+            ?? await runtime.PrepareRestartAsync(configuration.RestartGrace, isDry: true).ConfigureAwait(false)
+            ?? await WaitForWatchdogAsync().ConfigureAwait(false)
+            ?? (isDry ? null : await runtime.PrepareRestartAsync(configuration.RestartGrace, isDry).ConfigureAwait(false));
+
+        // The level may have risen meanwhile. It can't once the restart is announced.
+        if (refusal is null && !isDry && await CheckLevelAsync(next).ConfigureAwait(false) is { } overtaken)
+        {
+            runtime.CallRestartOff();
+            return overtaken;
+        }
+
+        return refusal;
+    }
+
+    private async Task<RestartRefusal?> CheckLevelAsync(Version next)
+    {
+        uint level = await _runtime!.ReadAsync((node, _) => node.State.FeatureLevel, CancellationToken.None).ConfigureAwait(false);
+        return ReleaseFit.Objection(next, level) is { } why
+            ? new($"the installed {why}; put the newer release back before this daemon stops")
+            : null;
     }
 
     /// <summary>The watchdog's thread looks only once a second, so it may not have seen a lease that has just come.</summary>
