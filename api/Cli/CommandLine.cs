@@ -45,6 +45,7 @@ internal static class CommandLine
             switches.Drain(),
             switches.Maintenance(),
             new ShutdownCommand(common, console).Build(),
+            new UpgradeCommand(common, console).Build(),
             new TokenCommand(common, console).Build(),
             new FenceCommand(common, console).Build(),
             new UnfenceCommand(common, console).Build(),

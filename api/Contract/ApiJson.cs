@@ -58,6 +58,8 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(IssuedToken))]
 [JsonSerializable(typeof(AssembleRequest))]
 [JsonSerializable(typeof(ShutdownRequest))]
+[JsonSerializable(typeof(UpgradeDocument))]
+[JsonSerializable(typeof(UpgradeRequest))]
 [JsonSerializable(typeof(ShutdownDocument))]
 [JsonSerializable(typeof(ServiceList))]
 [JsonSerializable(typeof(ServiceDocument))]

@@ -18,6 +18,9 @@ public sealed record ClusterDocument
     /// <summary>The feature level that the cluster has reached, which decides what mixed releases may use. It never decreases.</summary>
     public uint FeatureLevel { get; init; } = 1;
 
+    /// <summary>What keeps the feature level from rising; absent if no node and no operator does.</summary>
+    public UpgradeDocument? Upgrade { get; init; }
+
     /// <summary>The consensus engine, the same on every node.</summary>
     public EngineKind Engine { get; init; }
 

@@ -8,7 +8,7 @@ public static class PendingLevel
     /// <summary>The highest level that all members support; the cluster's own while it has no member.</summary>
     public static uint Common(ClusterDocument cluster) => MemberLevels(cluster).DefaultIfEmpty(cluster.FeatureLevel).Min();
 
-    /// <summary>When the cluster reaches a level; null if it has, or if a member's release is too old for it.</summary>
+    /// <summary>When the cluster reaches a level; null if it has, or if a node's release or a hold is in the way.</summary>
     public static string? WaitFor(uint level, ClusterDocument cluster)
     {
         if (cluster.FeatureLevel >= level || MemberLevels(cluster).Any(supported => supported < level))
@@ -24,6 +24,6 @@ public static class PendingLevel
     }
 
     private static IEnumerable<uint> MemberLevels(ClusterDocument cluster) => cluster.Nodes
-        .Where(node => node.State is NodeState.Up or NodeState.Down or NodeState.Fenced)
-        .Select(node => node.FeatureLevel);
+        .Where(node => node.State != NodeState.Absent || UpgradeProgress.HasHold(node))
+        .Select(node => UpgradeProgress.HasHold(node) ? cluster.FeatureLevel : node.FeatureLevel);
 }

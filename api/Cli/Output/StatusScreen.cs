@@ -102,6 +102,11 @@ internal static class StatusScreen
         console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it; engine {cluster.Engine.Traits().Word}");
         console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{QuorumScreen.Line(cluster.Quorum)}; epoch {cluster.Epoch}"));
         HealthScreen.WriteAge(console, cluster.Quorum);
+        if (UpgradeProgress.Pending(cluster) is { } upgrade)
+        {
+            console.WriteLine(UpgradeText.Of(upgrade));
+        }
+
         if (cluster.Watchdog is { } watchdog)
         {
             console.MarkupLine(WatchdogLine(cluster.AnsweredBy, watchdog));

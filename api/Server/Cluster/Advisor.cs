@@ -39,6 +39,7 @@ internal static class Advisor
         {
             Healthy = attention.Length == 0,
             Attention = attention,
+            Upgrade = UpgradeProgress.Pending(known),
             Summary = view.IsLarge() ? AttentionSummary.Of(attention) : null,
         };
     }

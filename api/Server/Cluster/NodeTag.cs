@@ -8,6 +8,8 @@ internal static class NodeTag
 {
     public static string Of(ulong version) => version.ToString("x16", CultureInfo.InvariantCulture);
 
+    public static ulong Parse(string tag) => ulong.Parse(tag, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+
     /// <summary>What an If-Match header asks for; 0 when it is absent or says that any version will do.</summary>
     /// <exception cref="ProblemException">It makes no sense.</exception>
     public static ulong Asked(HttpRequest request, string path)

@@ -129,6 +129,7 @@ internal static class ApiHost
         app.MapCluster();
         app.MapQuorum();
         app.MapShutdown();
+        app.MapUpgrade();
         app.MapNodes();
         app.MapNodeChanges();
         app.MapLinks();

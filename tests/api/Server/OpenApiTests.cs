@@ -29,7 +29,7 @@ public sealed class OpenApiTests
             "/v1/services", "/v1/services/{name}", "/v1/services/{name}/move", "/v1/services/{name}/report",
             "/v1/services/{name}/start", "/v1/services/{name}/stop",
             "/v1/settings", "/v1/settings/history", "/v1/tokens", "/v1/tokens/{id}",
-            "/v1/warnings",
+            "/v1/upgrade/finalize", "/v1/upgrade/hold", "/v1/warnings",
         ],
         paths);
         foreach (JsonProperty path in document.GetProperty("paths").EnumerateObject())

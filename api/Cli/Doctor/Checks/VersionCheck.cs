@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Doctor.Checks;
 
@@ -19,9 +20,9 @@ internal static class VersionCheck
         }
 
         // Known of every node, also of those that were not asked.
-        NodeDocument[] up = [.. examination.Cluster.Nodes.Where(node => node.State == NodeState.Up)];
-        uint highest = up.Select(node => node.FeatureLevel).DefaultIfEmpty().Max();
-        string[] behind = [.. up.Where(node => node.FeatureLevel < highest).Select(node => node.Name)];
+        UpgradeDocument upgrade = UpgradeProgress.Of(examination.Cluster);
+        uint highest = upgrade.TargetLevel;
+        string[] behind = [.. upgrade.WaitsFor];
         if (behind.Length > 0)
         {
             yield return new Finding(

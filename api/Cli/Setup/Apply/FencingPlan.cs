@@ -1,5 +1,6 @@
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Setup;
 
@@ -37,7 +38,9 @@ internal sealed record FencingPlan(FencingLayout Wanted, IReadOnlyList<FencingSt
             Devices = devices,
             Topology = file.Topology,
             Labels =
-                old.Labels.ToDictionary(node => node.Key, node => file.Nodes.GetValueOrDefault(node.Key)?.Labels ?? node.Value),
+                old.Labels.ToDictionary(
+                    node => node.Key,
+                    node => UpgradeProgress.KeepHold(node.Value, file.Nodes.GetValueOrDefault(node.Key)?.Labels) ?? node.Value),
         };
         List<FencingStep> steps = FencingOrder.Of(old, wanted, trial.Blocked);
         steps.AddRange(

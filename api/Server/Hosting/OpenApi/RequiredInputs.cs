@@ -33,6 +33,7 @@ internal static class RequiredInputs
         [typeof(SimulatedNode)] = ["name"],
         [typeof(TokenRequest)] = ["who"],
         [typeof(UnfenceRequest)] = ["reason"],
+        [typeof(UpgradeRequest)] = ["who"],
     };
 
     /// <summary>The required fields of a request's type, by their names in JSON.</summary>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Joining;
@@ -148,7 +149,7 @@ internal static class NodeChangeEndpoints
             change.Draining = draining;
         }
 
-        change.Labels.AddRange(Labels(body.Labels));
+        change.Labels.AddRange(Labels(UpgradeProgress.KeepHold(node.Labels, body.Labels)));
         return await SubmitAsync($"Changing {node.Name}", node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);
     }
 
@@ -274,6 +275,7 @@ internal static class NodeChangeEndpoints
                 $"'confirm' must repeat the node's name, '{node.Name}': its id can never be reused. Nothing was done.");
         }
 
+        UpgradeEndpoints.RequireHoldWithout(node, await cluster.ReadAsync(cancellation).ConfigureAwait(false));
         var remove = new NodeRemove { Node = node.Id, Who = remover, BasedOn = NodeTag.Asked(request, node.Url) };
         await SubmitAsync($"Removing {node.Name}", node.Name, new Command { NodeRemove = remove }, remove.BasedOn, cluster, writer, cancellation).ConfigureAwait(false);
         return TypedResults.Ok(node);

@@ -23,7 +23,7 @@ public sealed class RoleTests
 
     private static readonly string[] s_forAdmins =
     [
-        "POST /v1/cluster/shutdown",
+        "POST /v1/cluster/shutdown", "POST /v1/upgrade/hold", "POST /v1/upgrade/finalize",
         "PUT /v1/services/{name}", "DELETE /v1/services/{name}", "PUT /v1/services/{name}/report",
         "POST /v1/nodes", "PATCH /v1/nodes/{name}", "DELETE /v1/nodes/{name}", "PATCH /v1/settings", "PUT /v1/fencing/devices/{name}", "DELETE /v1/fencing/devices/{name}",
         "PUT /v1/fencing/topology", "GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{id}", "GET /v1/backup",

@@ -119,6 +119,15 @@ internal static class OperationRows
             Before = RunService,
         },
         Write("POST /v1/cluster/shutdown", "/v1/cluster/shutdown", 202, """{"who":"ada","cluster":"test"}""", """{"who":"ada"}"""),
+        Write("POST /v1/upgrade/hold", "/v1/upgrade/hold", 200, """{"who":"ada"}""", "{}") with { Before = UpgradeNodes },
+        Write("POST /v1/upgrade/finalize", "/v1/upgrade/finalize", 200, """{"who":"ada"}""", "{}") with
+        {
+            Before = cluster =>
+            {
+                UpgradeNodes(cluster);
+                cluster.Nodes[0] = cluster.Nodes[0] with { Labels = new Dictionary<string, string> { ["upgrade-hold"] = "ada" } };
+            },
+        },
         Write("POST /v1/quorum/assemble", "/v1/quorum/assemble", 200, """{"who":"ada","cluster":"test"}""", """{"who":"ada","cluster":"other"}""") with
         {
             Before = cluster =>
@@ -143,6 +152,9 @@ internal static class OperationRows
         cluster.Replace(cluster.Operations[^1] with { Phase = FenceOperationPhase.Closed });
         cluster.RunWebService();
     }
+
+    private static void UpgradeNodes(FakeCluster cluster) =>
+        (cluster.FeatureLevel, cluster.Nodes) = (12, [.. cluster.Nodes.Select(node => node with { FeatureLevel = 13 })]);
 
     private static OperationRow ServiceOrder(string verb, string body) =>
         Write($"POST /v1/services/{{name}}/{verb}", $"/v1/services/web/{verb}", 200, body, "{}") with { Before = RunService };

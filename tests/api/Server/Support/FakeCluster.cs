@@ -45,7 +45,7 @@ internal sealed partial class FakeCluster : ICluster
 
     public IReadOnlyList<CutDocument>? Cuts { get; set; }
 
-    public uint FeatureLevel { get; init; }
+    public uint FeatureLevel { get; set; }
 
     public EngineKind Engine { get; init; }
 
