@@ -46,7 +46,7 @@ public sealed class InstalledClusterTests(SharedServers servers)
     [Fact]
     public Task An_upgrade_runs_the_new_programs_and_keeps_the_locks() => servers.RunAsync(async cluster =>
     {
-        string upgrade = ManualPage.Commands("docs/operating/upgrade.md")[0]
+        string upgrade = ManualPage.Commands("docs/operating/upgrade.md")[1]
             .With("clusterd_NEWER_amd64.deb", await cluster.PackAsync("+1"));
         LockWriters writers = await LockWriters.StartAsync(cluster, cluster.N3);
         NodeDocument before = await cluster.NodeAsync(cluster.N3);

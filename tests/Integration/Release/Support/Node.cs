@@ -98,18 +98,21 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     }
 
     /// <summary>Gives the node its own copy of clusterd, which <see cref="UpgradeInPlaceAsync"/> can replace.</summary>
-    public async Task InstallDaemonAsync()
+    public async Task InstallDaemonAsync(ProgramSet? programs = null)
     {
-        await Command.RunAsync("cp", "-R", Path.GetDirectoryName(Programs.Clusterd)!, Path.GetDirectoryName(InstalledDaemon)!);
+        string program = (programs ?? Programs).Clusterd;
+        await Command.RunAsync("install", "-D", program, InstalledDaemon);
+
+        // A link, so that each development build loads the assemblies in its own folder.
+        File.Delete($"{InstalledDaemon}.dll");
+        File.CreateSymbolicLink($"{InstalledDaemon}.dll", $"{program}.dll");
         Programs = Programs with { Clusterd = InstalledDaemon };
     }
 
     /// <summary>As the package does: replaces the programs, then restarts clusterd in place, then lockd.</summary>
     public async Task UpgradeInPlaceAsync(ProgramSet next)
     {
-        // A link, so that each of the two programs loads the assemblies in its own folder.
-        File.Delete(InstalledDaemon);
-        File.CreateSymbolicLink(InstalledDaemon, next.Clusterd);
+        await InstallDaemonAsync(next);
         Programs = Programs with { Clusterctl = next.Clusterctl, Lockd = next.Lockd };
         await RestartDaemonInPlaceAsync();
         await Lockd!.StopAsync();

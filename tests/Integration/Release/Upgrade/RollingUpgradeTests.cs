@@ -38,6 +38,7 @@ public sealed class RollingUpgradeTests
         string nodes = await release.Programs.CtlAsync([.. cluster.Nodes[0].Endpoint, "nodes"]);
         Assert.All(cluster.Nodes, node => Assert.Matches($@"\b{node.Name}\b.*\bup\b", nodes));
         await AssertSettingsWorkAsync(cluster.Nodes[0], release.Programs);
+        await ReleasedBackup.AssertWorksAsync(cluster.Nodes[0], release.Programs);
         await cluster.StopAndAuditAsync();
     }
 

@@ -1,3 +1,4 @@
+using Cluster.Membership;
 using Cluster.Tests.DevCluster;
 
 namespace Cluster.Integration.Tests.Release;
@@ -7,23 +8,41 @@ namespace Cluster.Integration.Tests.Release;
 public sealed class UpgradeInPlaceTests
 {
     [Fact]
-    public async Task Each_node_of_the_latest_release_is_upgraded_and_keeps_its_incarnation_and_locks()
+    public async Task The_latest_release_is_upgraded_taken_back_and_finalized_and_keeps_its_incarnations_and_locks()
     {
-        string version = typeof(UpgradeInPlaceTests).Assembly.GetName().Version!.ToString(3);
-        await using WorkingCluster cluster = new(3, (await ReleasedBuild.GetAsync(ReleaseHistory.Latest)).Programs);
+        ProgramSet released = (await ReleasedBuild.GetAsync(ReleaseHistory.Latest)).Programs;
+        await using WorkingCluster cluster = new(3, released);
         await Task.WhenAll(cluster.Nodes.Select(node => node.InstallDaemonAsync()));
         await cluster.StartAsync();
         string[] incarnations = await IncarnationsAsync(cluster);
+        Node first = cluster.Nodes[0];
 
+        await first.CtlAsync("nodes", "set", first.Name, "--label", "upgrade-hold=ann", "--who", "ann");
         foreach (Node node in cluster.Nodes)
         {
-            Assert.DoesNotContain($"version=\"{version}", await BuildOfAsync(node), StringComparison.Ordinal);
-            await cluster.KeepLocksAsync(node, () => node.UpgradeInPlaceAsync(ProgramSet.Current));
-            Assert.Contains($"version=\"{version}", await BuildOfAsync(node), StringComparison.Ordinal);
+            await ChangeAsync(cluster, node, ProgramSet.Current);
         }
 
+        Assert.Matches("held by ann.*all nodes support", await first.CtlAsync("upgrade", "status"));
+        await ChangeAsync(cluster, first, released);
+        await ChangeAsync(cluster, first, ProgramSet.Current);
+        Assert.Matches($"^feature level {FeatureLevels.Understood};", await first.CtlAsync("upgrade", "finalize", "--who", "ann"));
+
+        await cluster.KeepLocksAsync(first, async () =>
+        {
+            Exception refused = await Assert.ThrowsAnyAsync<Exception>(() => first.UpgradeInPlaceAsync(released));
+            Assert.Contains("put the newer release back", refused.Message, StringComparison.Ordinal);
+        });
+        await ReleasedBackup.AssertWorksAsync(first, released);
         Assert.Equal(incarnations, await IncarnationsAsync(cluster));
         await cluster.StopAndAuditAsync();
+    }
+
+    private static async Task ChangeAsync(WorkingCluster cluster, Node node, ProgramSet next)
+    {
+        string before = await BuildOfAsync(node);
+        await cluster.KeepLocksAsync(node, () => node.UpgradeInPlaceAsync(next));
+        Assert.NotEqual(before, await BuildOfAsync(node));
     }
 
     private static async Task<string> BuildOfAsync(Node node) => (await node.GetTextAsync("/metrics")).Split('\n')
