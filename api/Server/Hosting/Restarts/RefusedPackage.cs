@@ -3,7 +3,7 @@ using Cluster.Linux;
 namespace Cluster.Api.Server.Hosting;
 
 /// <summary>
-/// Neither dpkg nor rpm lets the installed package refuse its replacement: the script of the incoming one has the last word. Those
+/// Neither dpkg nor rpm lets the installed package refuse its replacement: the incoming script has the last word. Those
 /// of 0.7.0 and 0.8.0 give up only if <c>--restart --check</c> says to try later. So the installed package's prerm notes the
 /// process id of the package manager that it has refused, and that is the answer while the process runs.
 /// </summary>
