@@ -12,6 +12,8 @@ namespace Cluster.Membership;
 internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_maxWaitForLog = TimeSpan.FromSeconds(10);
+    private MonotonicTime? _dueSince;
     private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
     private uint _proposed;
 
@@ -24,7 +26,11 @@ internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce 
 
         uint level = Math.Min(state.CommonFeatureLevel, options.FeatureLevel);
         level = IsForming(now) ? Math.Min(level, FeatureLevels.Baseline) : level;
-        if (level <= state.FeatureLevel || (level <= _proposed && now < _proposeAgainAt) || MayBeGoingBack())
+
+        // A daemon that restarts may be going back to the older release.
+        bool isDue = level > state.FeatureLevel && !state.Nodes.Any(node => node.IsRestarting);
+        _dueSince = isDue ? _dueSince ?? now : null;
+        if (_dueSince is not { } since || (level <= _proposed && now < _proposeAgainAt) || WaitsForLog(now - since))
         {
             return;
         }
@@ -40,11 +46,9 @@ internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce 
         log.TryPropose(command.ToByteArray(), now, out _);
     }
 
-    /// <summary>
-    /// A daemon may be restarting into the older release. An entry that is not applied yet may announce that, or be a hold.
-    /// </summary>
-    private bool MayBeGoingBack() => state.FeatureLevel >= FeatureLevels.Restarts
-        && (log.Status.LastIndex > state.AppliedIndex || state.Nodes.Any(node => node.IsRestarting));
+    /// <summary>An entry that is not applied yet may be a restart or a hold. A busy log only delays the raise.</summary>
+    private bool WaitsForLog(TimeSpan waited) =>
+        state.FeatureLevel >= FeatureLevels.Restarts && log.Status.LastIndex > state.AppliedIndex && waited < s_maxWaitForLog;
 
     private bool IsForming(MonotonicTime now) =>
         now < log.Status.LeaderSince + settings.Timing.StartupGrace && state.Nodes.Any(node => node.State == NodeLifeState.Absent);

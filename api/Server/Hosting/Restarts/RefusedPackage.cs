@@ -14,6 +14,8 @@ internal static class RefusedPackage
     public const string Reason = "this package is too old for the cluster's feature level. Neither waiting nor stopping "
         + "clusterd helps; keep the installed release";
 
-    public static bool IsBeingInstalled() =>
-        int.TryParse(BestEffort.ReadText(Note), out int process) && Directory.Exists($"/proc/{process}");
+    // rpm leaves the note behind, and its process id is used again some day.
+    public static bool IsBeingInstalled() => int.TryParse(BestEffort.ReadText(Note), out int process)
+        && Directory.Exists($"/proc/{process}")
+        && DateTime.UtcNow - File.GetLastWriteTimeUtc(Note) < TimeSpan.FromMinutes(10);
 }

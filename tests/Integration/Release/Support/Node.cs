@@ -105,7 +105,11 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
 
         // A link, so that each development build loads the assemblies in its own folder.
         File.Delete($"{InstalledDaemon}.dll");
-        File.CreateSymbolicLink($"{InstalledDaemon}.dll", $"{program}.dll");
+        if (File.Exists($"{program}.dll"))
+        {
+            File.CreateSymbolicLink($"{InstalledDaemon}.dll", $"{program}.dll");
+        }
+
         Programs = Programs with { Clusterd = InstalledDaemon };
     }
 
