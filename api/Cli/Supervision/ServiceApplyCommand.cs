@@ -6,6 +6,7 @@ using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Input;
+using Cluster.Api.Planning.Supervision;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -52,6 +53,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
 
         // All are tried first, so that a mistake in one changes none. A daemon that knows services knows dry runs.
         var answers = await PutAllAsync(api, services, request, "?dryRun=true", cancellation).ConfigureAwait(false);
+        RefuseShared([.. answers.Select(answer => answer.Change)]);
         if (!isDry)
         {
             answers = await PutAllAsync(api, services, request, "", cancellation).ConfigureAwait(false);
@@ -83,6 +85,23 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
         string json = $"[{string.Join(',', answers.Select(answer => answer.Text))}]";
         await console.Out.WriteLineAsync(isJson ? json : Words.Lines(lines)).ConfigureAwait(false);
         return ExitCode.Ok;
+    }
+
+    /// <summary>A dry run compares a service only with those that exist, and not with the others of its file.</summary>
+    private static void RefuseShared(ServiceChange[] changes)
+    {
+        string[] problems =
+        [
+            .. changes.SelectMany((change, at) =>
+                from other in changes[..at].Select(each => each.Service)
+                from fault in SharedResources.Between(
+                    change.Service.Definition.Spec, other.Name, other.Definition.Spec, change.Unique)
+                select $"Service '{change.Service.Name}': {fault.Problem}."),
+        ];
+        if (problems.Length > 0)
+        {
+            throw new CliException(ExitCode.Refused, Words.Safe($"{string.Join(' ', problems)} Nothing was applied."));
+        }
     }
 
     private static async Task<List<(ServiceChange Change, string Text)>> PutAllAsync(

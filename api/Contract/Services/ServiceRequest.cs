@@ -23,7 +23,11 @@ public sealed record ServiceRequest
 /// <param name="Service">The service afterwards.</param>
 /// <param name="Warnings">What was accepted, but may not be meant.</param>
 public sealed record ServiceChange(
-    bool DryRun, bool Created, bool Changed, ServiceDocument Service, IReadOnlyList<string> Warnings);
+    bool DryRun, bool Created, bool Changed, ServiceDocument Service, IReadOnlyList<string> Warnings)
+{
+    /// <summary>The parameters by which the service's agents tell their resources apart. Absent before 0.9.0.</summary>
+    public IReadOnlyList<UniqueParameter>? Unique { get; init; }
+}
 
 /// <summary>The outcome of removing a service.</summary>
 /// <param name="DryRun">Whether it was only tried.</param>

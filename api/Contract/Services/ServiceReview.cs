@@ -5,4 +5,8 @@ namespace Cluster.Api.Contract;
 /// <param name="Warnings">What may not be meant.</param>
 /// <param name="Resources">The resources, with the timeouts that their agents advise where none was given.</param>
 public sealed record ServiceReview(
-    IReadOnlyList<string> Errors, IReadOnlyList<string> Warnings, IReadOnlyList<ResourceSpec> Resources);
+    IReadOnlyList<string> Errors, IReadOnlyList<string> Warnings, IReadOnlyList<ResourceSpec> Resources)
+{
+    /// <summary>The parameters by which the service's agents tell their resources apart. Absent before 0.9.0.</summary>
+    public IReadOnlyList<UniqueParameter>? Unique { get; init; }
+}

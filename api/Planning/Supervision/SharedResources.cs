@@ -1,23 +1,26 @@
+using System.Net;
 using Cluster.Api.Contract;
 
 namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>
 /// Finds a resource that is in two services, as after a rename or a copy. Each service would run it on a node of its own.
-/// Agents' metadata does not help: Filesystem, pgsql and LVM-activate mark no parameter as unique.
+/// Agents' metadata is not enough: Filesystem, pgsql and LVM-activate mark no parameter as unique.
 /// </summary>
 public static class SharedResources
 {
-    private static readonly string[] s_identities = ["ip", "ipv6addr", "device", "vgname", "pgdata", "datadir"];
+    private static readonly string[] s_identities = ["ip", "ipv6addr", "device", "vgname", "pgdata", "datadir", "xmfile"];
     private static readonly string[] s_sharedFileSystems = ["nfs", "nfs4", "cifs", "smbfs", "ceph", "glusterfs", "gfs2", "ocfs2"];
 
     /// <summary>One text for each resource of <paramref name="spec"/> that the other service has too.</summary>
     /// <remarks>Both services must be normalized.</remarks>
-    public static IEnumerable<(int Resource, string Problem)> Between(ServiceSpec spec, string otherName, ServiceSpec other)
+    public static IEnumerable<(int Resource, string Problem)> Between(
+        ServiceSpec spec, string otherName, ServiceSpec other, IReadOnlyList<UniqueParameter>? unique = null)
     {
         foreach ((int at, ResourceSpec resource) in spec.Resources!.Index())
         {
-            if (other.Resources!.Select(each => Likeness(resource, each)).FirstOrDefault(text => text is not null) is { } what)
+            if (other.Resources!.Select(each => Likeness(resource, each, unique ?? [])).OfType<string>().FirstOrDefault()
+                is { } what)
             {
                 yield return (at, $"{resource.Name} has the same {what} as a resource of service {otherName}, so it could run "
                     + $"twice; change it, or remove {otherName} first");
@@ -25,7 +28,21 @@ public static class SharedResources
         }
     }
 
-    private static string? Likeness(ResourceSpec one, ResourceSpec other)
+    /// <summary>Whether two values are equal, apart from the spelling of a path or an IPv6 address.</summary>
+    internal static bool IsSame(string one, string? other) => other is not null && Plain(one) == Plain(other);
+
+    private static string Plain(string value) =>
+        value.StartsWith('/') ? "/" + string.Join('/', value.Split('/').Where(part => part is not ("" or ".")))
+        : value.Contains(':', StringComparison.Ordinal) && value[0] != '[' && IPAddress.TryParse(value, out IPAddress? address)
+            ? address.ToString()
+        : value;
+
+    private static string? AddressOf(ResourceSpec resource) =>
+        ServiceRules.SplitAgent(resource.Agent ?? "")?.Type is "IPaddr" or "IPaddr2" or "IPv6addr"
+            ? Value(resource, "ip") ?? Value(resource, "ipv6addr")
+            : null;
+
+    private static string? Likeness(ResourceSpec one, ResourceSpec other, IReadOnlyList<UniqueParameter> unique)
     {
         if (one.Unit is { } unit)
         {
@@ -38,18 +55,23 @@ public static class SharedResources
             return isAlike && start.SequenceEqual(other.Start ?? []) ? "command" : null;
         }
 
-        if (one.Agent != other.Agent || s_sharedFileSystems.Contains(Value(one, "fstype")))
+        if (one.Agent != other.Agent)
+        {
+            return AddressOf(one) is { } address && IsSame(address, AddressOf(other)) ? "address" : null;
+        }
+
+        if (s_sharedFileSystems.Contains(Value(one, "fstype")))
         {
             return null;
         }
 
         // An agent without such a parameter may tell its instances apart by their names.
         string? identity = s_identities.Where(key => key != "device" || Value(one, "fstype") is not null)
-            .FirstOrDefault(key => Value(one, key) is { } value && value == Value(other, key));
+            .FirstOrDefault(key => Value(one, key) is { } value && IsSame(value, Value(other, key)));
         bool isOtherVolume = Value(one, "lvname") is { } volume && Value(other, "lvname") is { } another && volume != another;
         return identity is not null && !isOtherVolume ? $"'{identity}'"
             : isAlike && one.Name == other.Name ? "name and parameters"
-            : null;
+            : UniqueMarks.Likeness(one, other, isAlike, unique);
     }
 
     private static string FullName(string unit) => unit.EndsWith(".service", StringComparison.Ordinal) ? unit : $"{unit}.service";

@@ -33,9 +33,9 @@ internal static class ServiceCheck
         return exposed.Length == 0 ? normal : throw Invalid(name, exposed);
     }
 
-    /// <returns>The service with all its timeouts, and the warnings.</returns>
+    /// <returns>The service with all its timeouts, the warnings, and its agents' unique parameters.</returns>
     /// <exception cref="ProblemException">A node that may run it can't, or no such node has a supervisor.</exception>
-    public static async Task<(ServiceSpec Spec, string[] Warnings)> ReviewAsync(
+    public static async Task<(ServiceSpec Spec, string[] Warnings, UniqueParameter[] Unique)> ReviewAsync(
         string name, ServiceSpec spec, ServiceList list, ICluster cluster, CancellationToken cancellation)
     {
         IEnumerable<string> named = (spec.Nodes ?? []).Union(spec.Prefer ?? []);
@@ -44,17 +44,7 @@ internal static class ServiceCheck
             throw Invalid(name, [$"there is no node {stranger}; 'clusterctl nodes' lists them"]);
         }
 
-        string[] shared =
-        [
-            .. list.Services.Where(other => other.Name != name)
-                .SelectMany(other => SharedResources.Between(spec, other.Name, other.Definition.Spec))
-                .Select(fault => fault.Problem),
-        ];
-        if (shared.Length > 0)
-        {
-            throw Invalid(name, shared);
-        }
-
+        RefuseShared(name, spec, list, []);
         string question = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
         ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
         ServiceReview?[] answers =
@@ -90,6 +80,9 @@ internal static class ServiceCheck
             throw Invalid(name, errors);
         }
 
+        UniqueParameter[] unique =
+            [.. reviews.SelectMany(each => each.Review.Unique ?? []).DistinctBy(each => (each.Agent, each.Name))];
+        RefuseShared(name, spec, list, unique);
         warnings.AddRange(Merged(reviews, review => review.Warnings));
         warnings.AddRange(list.Hosts.Where(host => !host.Consents && host.Unavailable != ServiceProjection.Arbiter).Select(host =>
             $"{host.Name} {host.Unavailable}, so a first start does not wait for it to look for a running copy"));
@@ -99,7 +92,21 @@ internal static class ServiceCheck
         IReadOnlyList<ResourceSpec> advised = reviews[0].Review.Resources;
         ResourceSpec[] resources =
             [.. spec.Resources!.Select((each, at) => ServiceRules.WithTimeouts(each, advised.ElementAtOrDefault(at)))];
-        return (spec with { Resources = resources }, warnings.ToArray());
+        return (spec with { Resources = resources }, warnings.ToArray(), unique);
+    }
+
+    private static void RefuseShared(string name, ServiceSpec spec, ServiceList list, UniqueParameter[] unique)
+    {
+        string[] shared =
+        [
+            .. list.Services.Where(other => other.Name != name)
+                .SelectMany(other => SharedResources.Between(spec, other.Name, other.Definition.Spec, unique))
+                .Select(fault => fault.Problem),
+        ];
+        if (shared.Length > 0)
+        {
+            throw Invalid(name, shared);
+        }
     }
 
     // The value would go into every node's log, and to every viewer.

@@ -7,17 +7,22 @@ internal static partial class Libc
 {
     public const int AT_FDCWD = -100;
     public const int AT_EMPTY_PATH = 0x1000;
+    public const int AT_STATX_DONT_SYNC = 0x4000;
     public const int S_IFMT = 0xf000;
     public const int S_IFIFO = 0x1000;
     public const int S_IFCHR = 0x2000;
     public const int S_IFDIR = 0x4000;
+    public const int S_IFBLK = 0x6000;
     public const int S_IFREG = 0x8000;
     public const int S_IFSOCK = 0xc000;
     public const int S_ISVTX = 0x200;
     public const int S_IWOTH = 2;
     public const int W_OK = 2;
+    public const uint STATX_TYPE = 1;
+    public const uint STATX_INO = 0x100;
     public const uint STATX_SIZE = 0x200;
     public const uint STATX_BASIC_STATS = 0x7ff;
+    public const uint STATX_MNT_ID = 0x1000;
     public const uint RENAME_EXCHANGE = 2;
 
     [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
@@ -71,5 +76,8 @@ internal static partial class Libc
 
         [FieldOffset(136)]
         public ulong FileSystem;
+
+        [FieldOffset(144)]
+        public ulong Mount;
     }
 }

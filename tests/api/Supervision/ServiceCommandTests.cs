@@ -1,5 +1,7 @@
+using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Fencing;
 
 namespace Cluster.Api.Cli.Tests;
 
@@ -97,6 +99,7 @@ public sealed class ServiceCommandTests : IDisposable
     [InlineData("agent: R, parameters: { device: eth0, table: 1 }", "agent: R, parameters: { device: eth0 }", null)]
     [InlineData("agent: F, parameters: { device: d, fstype: nfs }", "agent: F, parameters: { device: d, fstype: nfs }", null)]
     [InlineData("agent: L, parameters: { vgname: v, lvname: a }", "agent: L, parameters: { vgname: v, lvname: b }", null)]
+    [InlineData("agent: IPaddr2, parameters: { ip: 'fd::1' }", "agent: IPv6addr, parameters: { ipv6addr: 'FD::01' }", "address")]
     [InlineData("start: /a, stop: /b, check: /c", "start: /a, stop: /b, check: /c, name: other", "command")]
     public async Task Two_services_of_a_file_share_no_resource(string one, string other, string? same)
     {
@@ -109,6 +112,42 @@ public sealed class ServiceCommandTests : IDisposable
 
         Assert.Equal(same is null ? 2 : 0, _cluster.Submitted);
         Assert.Contains(same is null ? "b was created" : $"has the same {same} as", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Tier(Tier.Default)]
+    [InlineData("VirtualDomain", "config: /srv/a.xml", "config: /srv//a.xml, force_stop: true", "'config'")]
+    [InlineData("VirtualDomain", "config: /srv/a.xml", "config: /srv/b.xml", null)]
+    [InlineData("redis", "", "", "'config'")]
+    [InlineData("redis", "config: /a, rundir: /run/redis", "config: /b, rundir: /run/redis", null)]
+    [InlineData("Dummy", "", "", null)]
+    [InlineData("Route", "destination: default, table: 1", "destination: default, table: 2", null)]
+    [InlineData("iSCSITarget", "iqn: a, incoming_username: ada", "iqn: b, incoming_username: ada", null)]
+    [InlineData("dhcpd", "config: /a, chrooted: false", "config: /b, chrooted: false", null)]
+    [InlineData("ocf:pacemaker:remote", "server: a", "server: a, port: 3121", "'server' and 'port'")]
+    [InlineData("ocf:pacemaker:remote", "server: a", "server: a, port: 3122", null)]
+    public async Task The_metadata_of_real_agents_tells_what_is_shared(string agent, string one, string other, string? same)
+    {
+        var programs = new ResourcePrograms("/usr/lib/ocf", new SecretSource(_folder.Path), _ => null);
+        Assert.SkipUnless(File.Exists(programs.PathOf(agent)), $"{agent} is not installed");
+        var reviewer = new ServiceReviewer(programs);
+        _cluster.Supervise("n1");
+        _cluster.OnInspect = (_, question) => reviewer.Answer(question);
+        string first = $"  a: {{ resources: [{{ name: a, agent: '{agent}', parameters: {{ {one} }} }}] }}\n";
+        string second = $"  b: {{ resources: [{{ name: b, agent: '{agent}', parameters: {{ {other} }} }}] }}\n";
+
+        string together = await ApplyFileAsync(first + second, "--dry-run");
+        await ApplyFileAsync(first);
+        string apart = await ApplyFileAsync(second);
+
+        Assert.Contains(same is null ? "b would be created" : $"has the same {same} as", together, StringComparison.Ordinal);
+        Assert.Contains(same is null ? "b was created" : $"has the same {same} as", apart, StringComparison.Ordinal);
+
+        async Task<string> ApplyFileAsync(string services, params string[] more)
+        {
+            await File.WriteAllTextAsync(_folder["two.yaml"], $"services:\n{services}");
+            return (await RunAsync(["apply", "-f", _folder["two.yaml"], "--who", "ada", .. more])).Text;
+        }
     }
 
     [Theory]

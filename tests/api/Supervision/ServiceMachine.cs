@@ -19,7 +19,7 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>By resource: the address, then the daemon.</summary>
     public bool[] Runs { get; } = new bool[2];
 
-    public bool RunsAny => Runs[0] || Runs[1];
+    public bool RunsAny => Runs[0] || Runs[1] || Hidden[0] || Hidden[1];
 
     public Supervisor? Core { get; set; }
 
@@ -55,6 +55,12 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>A stop succeeds, and stops nothing.</summary>
     public bool StopLies { get; set; }
 
+    /// <summary>A stop only hides a resource from its agent, as when a container keeps a mount.</summary>
+    public bool StopLeaks { get; set; }
+
+    /// <summary>By resource: it runs, and only the kernel can tell.</summary>
+    public bool[] Hidden { get; } = new bool[2];
+
     /// <summary>Only a probe calls a stopped resource stopped.</summary>
     public bool ChecksLikeLvm { get; set; }
 
@@ -64,6 +70,7 @@ internal sealed class ServiceMachine(uint id)
     public void PowerOff()
     {
         Array.Clear(Runs);
+        Array.Clear(Hidden);
         IsOn = false;
         Core = null;
         Member = null;
@@ -83,6 +90,7 @@ internal sealed class ServiceMachine(uint id)
                 Runs[resource] |= !StartFails;
                 return StartFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
             case ResourceAction.Stop:
+                Hidden[resource] = StopLeaks && (Runs[resource] || Hidden[resource]);
                 Runs[resource] &= StopFails || StopLies;
                 return StopFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
             case ResourceAction.Check when ChecksLikeLvm:

@@ -17,6 +17,8 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.StopAtOnceWithoutQuorum] = "disturbed",
         [SupervisorMutations.ForgetServiceFailure] = "circles",
         [SupervisorMutations.KeepServiceWhenDrained] = "stalls",
+        [SupervisorMutations.IgnoreLeftover] = "runs twice",
+        [SupervisorMutations.FenceForLeftover] = "disturbed",
     };
 
     public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];

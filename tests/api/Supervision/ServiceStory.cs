@@ -72,8 +72,11 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
             return;
         }
 
+        int fenced = _world.Fenced.Count;
+        Toggle(isOn => drained.StopLeaks = isOn, Next(2) * 15_000);
         _world.Drain(drained, true);
         Require(_world.Until(() => _world.IsRunning && _world.Holder != drained), "stalls: a drain does not move it");
+        Require(_world.Fenced.Count == fenced, "disturbed: a drain has got a node fenced");
         _world.Drain(drained, false);
         _world.Run(10_000);
         foreach (ServiceMachine machine in _world.Machines)
@@ -114,7 +117,7 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
     private int Harm(ServiceMachine victim)
     {
         int lasts = Next(15_000);
-        switch (Next(14))
+        switch (Next(15))
         {
             case 0:
                 victim.PowerOff();
@@ -159,6 +162,10 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
                 break;
             case 12:
                 _world.Kill(victim, lasts);
+                break;
+            case 13:
+                Toggle(isOn => victim.StopLeaks = isOn, lasts);
+                Move();
                 break;
             default:
                 Move();

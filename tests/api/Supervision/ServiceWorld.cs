@@ -222,7 +222,8 @@ internal sealed class ServiceWorld
                 return;
             }
 
-            ResourceOutcome outcome = machine.Act(order.Resource.Name == "ip" ? 0 : 1, order.Action);
+            int resource = order.Earlier.Count;
+            ResourceOutcome outcome = machine.Act(resource, order.Action);
             if (order.Action is ResourceAction.Start or ResourceAction.Stop)
             {
                 Actions.Add($"{machine.Name} {(order.Action == ResourceAction.Start ? "start" : "stop")} {order.Resource.Name}");
@@ -233,7 +234,10 @@ internal sealed class ServiceWorld
                 Violations.Add($"runs twice: at {Now} ms, after {Actions[^1]}");
             }
 
-            core.Finished(order.Service, new ResourceResult(outcome, WasCalled: !machine.LacksSecret && !machine.FailsToSpawn));
+            core.Finished(order.Service, new ResourceResult(outcome, WasCalled: !machine.LacksSecret && !machine.FailsToSpawn)
+            {
+                Leftover = order.Action == ResourceAction.Probe && machine.Hidden[resource] ? "a container has it" : null,
+            });
             machine.FailsToSpawn = false;
         });
     }

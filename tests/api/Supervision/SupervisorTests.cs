@@ -262,6 +262,39 @@ public sealed class SupervisorTests
         Assert.Equal(actions, TakeActions());
     }
 
+    [Fact]
+    public void A_leftover_is_named_and_holds_the_move_up_without_a_fence_also_for_the_next_supervisor()
+    {
+        Begin(new ServiceSpec());
+        N1.StopLeaks = true;
+
+        _world.Start("n3");
+        _world.Run(30_000);
+        _world.Kill(N1, 100);
+        _world.Run(30_000);
+
+        Assert.Equal("on n1, the check after the stop of db found a leftover: a container has it", _world.Web.Detail);
+        N1.StopLeaks = false;
+        AssertRunsOn("n3");
+        Assert.Empty(_world.Fenced);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_first_start_waits_for_a_copy_that_only_the_kernel_knows(bool isAllowed)
+    {
+        ServiceMachine n3 = _world.Machines[2];
+        n3.Hidden[1] = n3.StopLeaks = true;
+
+        _world.Define(new ServiceSpec { Nodes = isAllowed ? null : ["n1"], Prefer = ["n1"] });
+
+        Assert.False(_world.Until(() => N1.RunsAny));
+        n3.StopLeaks = false;
+        AssertRunsOn("n1");
+        Assert.Empty(_world.Fenced);
+    }
+
     private void Begin(ServiceSpec policies)
     {
         _world.Define(policies);

@@ -8,6 +8,9 @@ namespace Cluster.Api.Cli.Supervision;
 /// <summary>What an OCF agent's action <c>meta-data</c> prints.</summary>
 internal sealed class OcfMetadata
 {
+    /// <summary>The resource's name while the metadata is read. A default that contains it differs for each resource.</summary>
+    public const string AnyInstance = "RESOURCE_ID";
+
     // The agents' common functions read these, and no metadata lists them.
     private static readonly string[] s_common = ["OCF_CHECK_LEVEL", "trace_ra", "trace_file", "trace_dir"];
 
@@ -31,6 +34,21 @@ internal sealed class OcfMetadata
         StopTimeoutMs = resource.StopTimeoutMs ?? TimeoutOf("stop"),
         CheckTimeoutMs = resource.CheckTimeoutMs ?? TimeoutOf("monitor"),
     };
+
+    /// <summary>The parameters with OCF 1.1's <c>unique-group</c>, or with <c>unique</c>, which makes a group of one.</summary>
+    public UniqueParameter[] UniqueOf(string agent) =>
+    [
+        .. from parameter in _parameters
+           let set = parameter.Attribute("unique-group")?.Value ?? ""
+           let content = parameter.Element("content")
+           where set.Length > 0 || (IsSet(parameter, "unique") && content?.Attribute("type")?.Value != "boolean")
+           let value = content?.Attribute("default")?.Value ?? ""
+           select new UniqueParameter(
+               agent,
+               NameOf(parameter),
+               set.Length > 0 ? set : $"only {NameOf(parameter)}",
+               value.Contains(AnyInstance, StringComparison.Ordinal) ? null : value),
+    ];
 
     /// <summary>Adds what is wrong with a resource's parameters. No text repeats a value.</summary>
     public void Judge(ResourceSpec resource, List<string> errors, List<string> warnings)

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Fencing;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -96,6 +99,29 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
         }
 
         return variables;
+    }
+
+    /// <summary>Runs a program that changes nothing.</summary>
+    /// <returns>Null if the program has failed.</returns>
+    public async Task<string?> OutputOfAsync(string program, string[] arguments, TimeSpan timeout)
+    {
+        var start = new ProcessStartInfo(program, arguments);
+        start.Environment["OCF_RESOURCE_INSTANCE"] = OcfMetadata.AnyInstance;
+        foreach ((string name, string value) in Variables())
+        {
+            start.Environment[name] = value;
+        }
+
+        try
+        {
+            (int ExitCode, string Output, string Error)? result =
+                await ChildProcess.RunAsync(start, "", timeout, killTree: true).ConfigureAwait(false);
+            return result is { ExitCode: 0 } ? result.Value.Output : null;
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
     }
 
     /// <summary>The whole environment of an action, given the values of its secrets.</summary>

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Fencing;
 using Cluster.Linux;
 
@@ -27,6 +28,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     private static readonly FileLimit s_output = new("an action's output", 4 << 20);
 
     private readonly ConcurrentDictionary<string, Dictionary<string, string>> _lastSecrets = new();
+    private readonly KernelCheck _kernel = new(programs, log);
 
     /// <summary>Every failure, also of the supervisor's own files, is a result.</summary>
     public async Task<ResourceResult> RunAsync(ResourceOrder order)
@@ -40,9 +42,28 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             }
 
             string[] command = programs.CommandOf(order);
-            return File.Exists(command[0])
-                ? await RunAsync(order, command, SecretsOf(order), record).ConfigureAwait(false)
-                : new ResourceResult(ResourceOutcome.Unusable, $"{command[0]} is not installed", WasCalled: false);
+            if (!File.Exists(command[0]))
+            {
+                return new(ResourceOutcome.Unusable, $"{command[0]} is not installed", WasCalled: false);
+            }
+
+            MonotonicTime deadline = BootTime.Now + ResourcePrograms.TimeoutOf(order);
+            Task<ResourceResult> action = RunAsync(order, command, SecretsOf(order), record);
+            if (order.Action == ResourceAction.Stop)
+            {
+                await _kernel.AssistAsync(order, action).ConfigureAwait(false);
+            }
+
+            ResourceResult result = await action.ConfigureAwait(false);
+            if (order.Action == ResourceAction.Stop && result.Outcome == ResourceOutcome.Success)
+            {
+                await _kernel.ClearAsync(order, deadline - BootTime.Now).ConfigureAwait(false);
+            }
+
+            bool seemsStopped = result.Outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable;
+            return order.Action == ResourceAction.Probe && seemsStopped
+                ? result with { Leftover = await _kernel.FindAsync(order).ConfigureAwait(false) }
+                : result;
         }
         catch (FenceConfigurationException error)
         {

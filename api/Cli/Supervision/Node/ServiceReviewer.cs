@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Text.Json;
 using System.Xml;
 using Cluster.Api.Contract;
 using Cluster.Fencing;
-using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -27,7 +24,10 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         var review = new ServiceReview(
             [.. parts.SelectMany(part => part.Errors)],
             [.. parts.SelectMany(part => part.Warnings)],
-            [.. parts.SelectMany(part => part.Resources)]);
+            [.. parts.SelectMany(part => part.Resources)])
+        {
+            Unique = [.. parts.SelectMany(part => part.Unique ?? []).Distinct()],
+        };
         return JsonSerializer.Serialize(review, ApiJson.Default.ServiceReview);
     }
 
@@ -36,6 +36,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         List<string> errors = [];
         List<string> warnings = [];
         ResourceSpec advised = resource;
+        UniqueParameter[]? unique = null;
         try
         {
             if (resource.Agent is { } agent)
@@ -43,10 +44,11 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
                 OcfMetadata? metadata = await ReadMetadataAsync(programs.PathOf(agent), errors).ConfigureAwait(false);
                 metadata?.Judge(resource, errors, warnings);
                 advised = metadata?.Advise(resource) ?? resource;
+                unique = metadata?.UniqueOf(agent);
             }
             else if (resource.Unit is { } unit)
             {
-                await ReviewUnitAsync(unit, errors).ConfigureAwait(false);
+                await UnitReview.JudgeAsync(unit, programs, errors, warnings).ConfigureAwait(false);
             }
             else
             {
@@ -64,7 +66,10 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         return new ServiceReview(
             [.. errors.Select(text => $"{resource.Name}: {text}")],
             [.. warnings.Select(text => $"{resource.Name}: {text}")],
-            [advised]);
+            [advised])
+        {
+            Unique = unique,
+        };
     }
 
     private async Task<OcfMetadata?> ReadMetadataAsync(string path, List<string> errors)
@@ -76,7 +81,8 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         }
 
         (string Path, DateTime Written) key = (path, File.GetLastWriteTimeUtc(path));
-        string? xml = await _metadata.GetOrAdd(key, _ => OutputOfAsync(path, "meta-data")).ConfigureAwait(false);
+        string? xml = await _metadata.GetOrAdd(key, _ => programs.OutputOfAsync(path, ["meta-data"], s_timeout))
+            .ConfigureAwait(false);
         try
         {
             return new OcfMetadata(xml ?? "");
@@ -85,43 +91,6 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         {
             _metadata.TryRemove(key, out _);
             errors.Add($"'{path} meta-data' prints no OCF metadata; run it to see why");
-            return null;
-        }
-    }
-
-    private async Task ReviewUnitAsync(string unit, List<string> errors)
-    {
-        string systemctl = programs.Find(ResourcePrograms.Systemctl);
-        string? output = await OutputOfAsync(systemctl, "show", "--property=LoadState,UnitFileState", "--", unit)
-            .ConfigureAwait(false);
-        HashSet<string> lines = [.. (output ?? "").Split('\n')];
-        if (!lines.Contains("LoadState=loaded"))
-        {
-            errors.Add($"systemd can't load the unit {unit}; check the name, or leave the node out of 'nodes'");
-        }
-        else if (lines.Contains("UnitFileState=enabled"))
-        {
-            errors.Add($"{unit} is enabled, so each boot would start a second copy; run 'systemctl disable {unit}'");
-        }
-    }
-
-    /// <returns>Null if the program has failed.</returns>
-    private async Task<string?> OutputOfAsync(string program, params string[] arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments);
-        foreach ((string name, string value) in programs.Variables())
-        {
-            start.Environment[name] = value;
-        }
-
-        try
-        {
-            (int ExitCode, string Output, string Error)? result =
-                await ChildProcess.RunAsync(start, "", s_timeout, killTree: true).ConfigureAwait(false);
-            return result is { ExitCode: 0 } ? result.Value.Output : null;
-        }
-        catch (Win32Exception)
-        {
             return null;
         }
     }

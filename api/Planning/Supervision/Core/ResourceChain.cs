@@ -4,7 +4,7 @@ namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>
 /// What this node knows of each resource of a service, and which action comes next. A resource that may have run counts as
-/// stopped only after a stop has succeeded and a check has confirmed it.
+/// stopped only after a stop has succeeded and a check has confirmed it, and while the kernel has no leftover of it.
 /// </summary>
 /// <param name="count">The number of resources.</param>
 /// <param name="inherited">The phase in which a former supervisor left this node's claim; null if there is no claim.</param>
@@ -63,17 +63,22 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     }
 
     /// <returns>Whether the action counts as a failure.</returns>
-    public bool Take(int index, ResourceAction action, ResourceOutcome outcome)
+    public bool Take(int index, ResourceAction action, ResourceOutcome outcome, bool hasLeftover)
     {
+        if (Mutants.IsOn(mutations, SupervisorMutations.IgnoreLeftover))
+        {
+            hasLeftover = false;
+        }
+
         Link link = _links[index];
         if (link.Mark == Mark.Unknown)
         {
-            return TakeProbe(link, outcome);
+            return TakeProbe(link, outcome, hasLeftover);
         }
 
         if (action == ResourceAction.Stop || link.Mark == Mark.Unverified)
         {
-            return TakeStop(link, action == ResourceAction.Stop, outcome);
+            return TakeStop(link, action == ResourceAction.Stop, outcome, hasLeftover);
         }
 
         bool isRunning = outcome == ResourceOutcome.Success;
@@ -84,14 +89,15 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         return !isRunning;
     }
 
-    private bool TakeProbe(Link link, ResourceOutcome outcome)
+    private bool TakeProbe(Link link, ResourceOutcome outcome, bool hasLeftover)
     {
         // On the holder a probe proves nothing: the former supervisor may have died in the middle of a start or stop.
-        bool isAbsent = inherited is null && (outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable);
+        bool isAbsent = inherited is null && !hasLeftover && (outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable);
         link.Mark = outcome == ResourceOutcome.Success ? Mark.Running : isAbsent ? Mark.Stopped : Mark.Doubtful;
         link.HasRun = link.Mark == Mark.Running || inherited == ServicePhase.Running;
         link.HasHung = outcome == ResourceOutcome.TimedOut && inherited is not null;
-        link.WasRefused = outcome == ResourceOutcome.Unusable && inherited == ServicePhase.Starting;
+        link.WasRefused = outcome == ResourceOutcome.Unusable
+            && (inherited == ServicePhase.Starting || (inherited is null && hasLeftover));
         if (Mutants.IsOn(mutations, SupervisorMutations.RestartWhatIsAdopted) && link.Mark == Mark.Running)
         {
             link.Mark = Mark.Doubtful;
@@ -101,7 +107,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
             && _links.Count(each => each.Mark == Mark.Doubtful) == 1;
     }
 
-    private bool TakeStop(Link link, bool isStop, ResourceOutcome outcome)
+    private bool TakeStop(Link link, bool isStop, ResourceOutcome outcome, bool hasLeftover)
     {
         // An agent that refuses its parameters for every action has started nothing.
         bool hasPassed = outcome == (isStop ? ResourceOutcome.Success : ResourceOutcome.NotRunning)
@@ -125,6 +131,18 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         else if (needsCheck)
         {
             link.Mark = Mark.Unverified;
+        }
+        else if (hasLeftover)
+        {
+            // The agent has done its part, and the machine is healthy. Waiting is safe, so this never costs the node its power.
+            (link.Mark, link.IsBlocked) = (Mark.Doubtful, true);
+            (link.HasRun, link.HasHung) = (false, false);
+            if (Mutants.IsOn(mutations, SupervisorMutations.FenceForLeftover))
+            {
+                link.HasRun = true;
+            }
+
+            return true;
         }
         else
         {

@@ -10,7 +10,14 @@ namespace Cluster.Api.Planning.Supervision;
 /// <param name="Resource">What it acts on.</param>
 /// <param name="Action">What it does.</param>
 /// <param name="CheckEveryMs">The service's pause between checks.</param>
-public sealed record ResourceOrder(string Service, ResourceSpec Resource, ResourceAction Action, long CheckEveryMs);
+public sealed record ResourceOrder(string Service, ResourceSpec Resource, ResourceAction Action, long CheckEveryMs)
+{
+    /// <summary>The resources that start before this one, and may run while it is stopped.</summary>
+    public IReadOnlyList<ResourceSpec> Earlier { get; init; } = [];
+
+    /// <summary>Whether this node neither holds the service nor may run it. A name may mean something else here.</summary>
+    public bool IsForeign { get; init; }
+}
 
 public enum ResourceAction
 {

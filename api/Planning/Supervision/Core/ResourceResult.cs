@@ -4,7 +4,11 @@ namespace Cluster.Api.Planning.Supervision;
 /// <param name="Outcome">How it ended.</param>
 /// <param name="Detail">The reason for an operator, in one line and without secrets.</param>
 /// <param name="WasCalled">False if the program could not be run, which says nothing of the resource's health.</param>
-public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "", bool WasCalled = true);
+public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "", bool WasCalled = true)
+{
+    /// <summary>What the kernel still has of a resource that a probe has not found; null if nothing.</summary>
+    public string? Leftover { get; init; }
+}
 
 public enum ResourceOutcome
 {

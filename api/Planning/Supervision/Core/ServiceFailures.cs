@@ -37,12 +37,14 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
         };
         string outcome = result.Outcome switch
         {
+            _ when result.Leftover is not null => "found a leftover",
             ResourceOutcome.Success => "found it running",
             ResourceOutcome.NotRunning => "found it not running",
             ResourceOutcome.TimedOut => "timed out",
             _ => "failed",
         };
-        string detail = result.Detail.Length == 0 ? "" : ": " + string.Concat(result.Detail.Take(MaxDetail));
+        string reason = result.Leftover ?? result.Detail;
+        string detail = reason.Length == 0 ? "" : ": " + string.Concat(reason.Take(MaxDetail));
         return $"the {action} of {order.Resource.Name} {outcome}{detail}";
     }
 

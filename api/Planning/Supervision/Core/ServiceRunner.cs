@@ -82,7 +82,11 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         if (_action is null && (chain.NextProbe() ?? NextStep(chain, service, here, isWanted)) is { } step)
         {
             ServiceSpec spec = service.Definition.Spec;
-            var order = new ResourceOrder(service.Name, spec.Resources![step.Index], step.Action, spec.CheckEveryMs ?? 0);
+            var order = new ResourceOrder(service.Name, spec.Resources![step.Index], step.Action, spec.CheckEveryMs ?? 0)
+            {
+                Earlier = [.. spec.Resources.Take(step.Index)],
+                IsForeign = !holds && !ServicePlacement.Allows(service, here.Host.Name),
+            };
             _action = (step.Index, order);
             effects.Orders.Add(order);
         }
@@ -110,9 +114,9 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         // What this supervisor can't call, a former one may have started.
         bool isBlind = !chain.IsProbed && service.Node == here.Host.Name && !result.WasCalled;
         ResourceOutcome outcome = isBlind ? ResourceOutcome.Failed
-            : isStranger && result.Outcome != ResourceOutcome.Success ? ResourceOutcome.NotRunning
+            : isStranger && result is { Outcome: not ResourceOutcome.Success, Leftover: null } ? ResourceOutcome.NotRunning
             : result.Outcome;
-        if (chain.Take(action.Index, action.Order.Action, outcome))
+        if (chain.Take(action.Index, action.Order.Action, outcome, result.Leftover is not null))
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");

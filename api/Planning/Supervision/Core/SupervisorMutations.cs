@@ -14,4 +14,6 @@ public enum SupervisorMutations
     StopAtOnceWithoutQuorum = 1 << 6,
     ForgetServiceFailure = 1 << 7,
     KeepServiceWhenDrained = 1 << 8,
+    IgnoreLeftover = 1 << 9,
+    FenceForLeftover = 1 << 10,
 }

@@ -101,14 +101,14 @@ internal static class ServiceEndpoints
             name, body.Service ?? throw Problems.InvalidBody($"'service' is missing. Give its definition, e.g. {Example}."));
         string what = $"Defining service {name}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
-        (ServiceSpec spec, string[] warnings) =
+        (ServiceSpec spec, string[] warnings, UniqueParameter[] unique) =
             await ServiceCheck.ReviewAsync(name, wanted, list, writer.After, cancellation).ConfigureAwait(false);
         bool isNew = list.Services.All(each => each.Name != name);
         Command? command = ServiceCommands.Define(list, name, spec, who, body.Force == true);
         ServiceDocument after = command is null
             ? Find(name, list)
             : await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false);
-        var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings);
+        var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings) { Unique = unique };
         return isNew ? TypedResults.Created(after.Url, answer) : TypedResults.Ok(answer);
     }
 

@@ -1,0 +1,119 @@
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using Cluster.Api.Cli.Output;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Client;
+using Cluster.Consensus;
+using Cluster.Linux;
+
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary>Compares a report of "stopped" with the kernel, and completes a stop that has left something behind.</summary>
+internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
+{
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>A scan by udev or LVM may claim a device for a moment.</summary>
+    private static readonly TimeSpan s_moment = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly ConcurrentDictionary<string, Task<string?>> _searches = new();
+
+    /// <summary>What is left of a resource; null if nothing is, or if the kernel knows nothing of its kind.</summary>
+    public Task<string?> FindAsync(ResourceOrder order) => RunAsync(order, s_moment, removes: false);
+
+    /// <summary>Removes what it may, in the time that the stop has left. The probe that follows judges the result.</summary>
+    public Task ClearAsync(ResourceOrder order, TimeSpan left) =>
+        RunAsync(order, left > s_moment ? left : s_moment, removes: true);
+
+    /// <summary>
+    /// Helps a stop of Filesystem that takes long. A container that follows the host's mounts can keep the host's mount busy, and
+    /// the agent's fuser(1) misses a user that sees the files under another path.
+    /// </summary>
+    public async Task AssistAsync(ResourceOrder order, Task stop)
+    {
+        if (ServiceRules.SplitAgent(order.Resource.Agent ?? "")?.Type == "Filesystem"
+            && await Task.WhenAny(stop, Task.Delay(s_moment)).ConfigureAwait(false) != stop)
+        {
+            await ClearAsync(order, ResourcePrograms.TimeoutOf(order) - s_moment).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<string?> RunAsync(ResourceOrder order, TimeSpan time, bool removes)
+    {
+        try
+        {
+            // A search that hangs must not pile up threads, or remove anything after the next start.
+            if (_searches.TryGetValue(order.Service, out Task<string?>? former))
+            {
+                await former.WaitAsync(s_moment).ConfigureAwait(false);
+            }
+
+            Task<string?> search = _searches[order.Service] = Task.Factory.StartNew(
+                () => Search(order, time, removes),
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
+            return await search.WaitAsync(time + s_answerTimeout).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return "the kernel does not answer whether it is stopped; check this node's storage";
+        }
+    }
+
+    private string? Search(ResourceOrder order, TimeSpan time, bool removes)
+    {
+        try
+        {
+            // Of two resources on one device, such as subvolumes, the first stops last and is checked for both.
+            return FootprintOf(order.Resource, order.IsForeign) is { } footprint
+                && order.Earlier.All(earlier => earlier.Agent != order.Resource.Agent
+                    || FootprintOf(earlier, order.IsForeign)?.Identity != footprint.Identity)
+                ? Await(order, footprint, time, removes)
+                : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or Win32Exception)
+        {
+            return Words.Safe($"can't tell whether it is stopped: {error.Message}");
+        }
+    }
+
+    private string? Await(ResourceOrder order, IFootprint footprint, TimeSpan time, bool removes)
+    {
+        MonotonicTime start = BootTime.Now;
+        MonotonicTime endingAt = start;
+        string? logged = null;
+        while (footprint.Find(!removes ? 0 : BootTime.Now - start < time / 2 ? Libc.SIGTERM : Libc.SIGKILL) is { } leftover)
+        {
+            if (leftover.Text != logged)
+            {
+                logged = leftover.Text;
+                log.WriteLine(Words.Safe($"{order.Service}.{order.Resource.Name}: {logged}"));
+            }
+
+            endingAt = leftover.IsEnding ? BootTime.Now : endingAt;
+            if (BootTime.Now - start > time || BootTime.Now - endingAt > s_moment)
+            {
+                return Words.Safe(leftover.Text);
+            }
+
+            Thread.Sleep(s_poll);
+        }
+
+        return null;
+    }
+
+    private IFootprint? FootprintOf(ResourceSpec resource, bool isForeign)
+    {
+        IReadOnlyDictionary<string, string> parameters = resource.Parameters ?? new Dictionary<string, string>();
+        return ServiceRules.SplitAgent(resource.Agent ?? "")?.Type switch
+        {
+            "Filesystem" => MountFootprint.Of(parameters, isForeign, programs),
+            "IPaddr" or "IPaddr2" or "IPv6addr" => AddressFootprint.Of(parameters),
+            _ => resource.Unit is { } unit && !isForeign ? new UnitFootprint(unit, programs) : null,
+        };
+    }
+}

@@ -1,0 +1,118 @@
+using Cluster.Linux;
+
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary>
+/// A file system on a block device, in any mount namespace or in none. The agent Filesystem sees only the host's mounts. This
+/// does elsewhere what the agent does there: it ends the users, and unmounts. A mere copy of a mount makes no process a user.
+/// </summary>
+internal sealed class MountFootprint(MountedDevice device, string directory, bool mayForce) : IFootprint
+{
+    // Several nodes may mount these at once, or they have no block device.
+    private static readonly HashSet<string> s_exempt =
+        ["gfs2", "ocfs2", "cvfs", "nfs", "nfs4", "efs", "cifs", "smbfs", "ceph", "glusterfs", "tmpfs", "overlay", "none"];
+
+    private readonly HashSet<(LocalProcess Process, int Signal)> _signalled = [];
+
+    public string Identity => device.Number;
+
+    public static MountFootprint? Of(IReadOnlyDictionary<string, string> parameters, bool isForeign, ResourcePrograms programs)
+    {
+        string name = parameters.GetValueOrDefault("device", "");
+        bool isExempt = s_exempt.Contains(parameters.GetValueOrDefault("fstype", ""))
+            || parameters.GetValueOrDefault("options", "").Split(',').Any(option => option is "bind" or "rbind")
+            || (isForeign && !MountedDevice.IsWorldwide(name));
+        bool mayForce = parameters.GetValueOrDefault("force_unmount", "")
+            is "" or "safe" or "move" or "yes" or "true" or "1" or "YES" or "TRUE" or "True" or "ja" or "on" or "ON";
+        return !isExempt && MountedDevice.Named(name, programs) is { } found
+            ? new MountFootprint(found, parameters.GetValueOrDefault("directory", "/"), mayForce)
+            : null;
+    }
+
+    public Leftover? Find(int signal)
+    {
+        bool? isClaimed = device.IsClaimed();
+        if (isClaimed == false)
+        {
+            return null;
+        }
+
+        MountEntry[] host =
+            MountEntry.Parse(BestEffort.ReadText("/proc/self/mountinfo") + BestEffort.ReadText("/proc/1/mountinfo"));
+        if (signal != 0 && host.Any(mount => mount.Point == directory.TrimEnd('/') && device.Backs(mount)))
+        {
+            // The agent is still at work, and ends the host's own users.
+            string? space = LocalProcess.LinkOf("/proc/self/ns/mnt");
+            List<LocalProcess> hidden = LocalProcess.All()
+                .FindAll(process => LocalProcess.LinkOf($"{process.Folder}/ns/mnt") != space && device.IsUsedBy(process, []));
+            return hidden.Count > 0 ? End(hidden, signal) : null;
+        }
+
+        // The agent leaves such a mount alone too. By a slip in the definition, it may be the node's own root.
+        if (Array.Find(host, device.Backs) is { } own)
+        {
+            return new Leftover($"{device.Path} is still mounted at {own.Point}; unmount it, or correct 'device'");
+        }
+
+        List<LocalProcess> processes = LocalProcess.All();
+        Copy[] copies =
+        [
+            .. from space in MountNamespace.All(processes, host)
+               let table = space.ReadMounts()
+               from mount in table.Where(device.Backs)
+               select new Copy(space, table, mount),
+        ];
+        HashSet<ulong> mounts = [.. copies.Select(copy => copy.Mount.Id)];
+        if (processes.FindAll(process => device.IsUsedBy(process, mounts)) is { Count: > 0 } users)
+        {
+            return End(users, signal);
+        }
+
+        if (copies.Length > 0)
+        {
+            return Unmount(copies, signal != 0 && mayForce);
+        }
+
+        return isClaimed is null ? null
+            : processes.FindAll(device.IsOpenIn) is { Count: > 0 } openers
+                ? new Leftover($"{device.Path} is held by {LocalProcess.Describe(openers)}; wait for that, or stop it")
+            : new Leftover($"the kernel still holds {device.Path}; look for a loop device, an overlay or an NFS export on it");
+    }
+
+    private Leftover End(List<LocalProcess> users, int signal)
+    {
+        string text = $"{device.Path} is still mounted, and used by {LocalProcess.Describe(users)}";
+        if (signal == 0 || !mayForce || users.Exists(user => user.IsVital))
+        {
+            return new Leftover($"{text}, which must end first");
+        }
+
+        users.FindAll(user => _signalled.Add((user, signal))).ForEach(user => user.Signal(signal));
+        return new Leftover($"{text}; sending {(signal == Libc.SIGKILL ? "SIGKILL" : "SIGTERM")}", IsEnding: true);
+    }
+
+    private Leftover Unmount(Copy[] copies, bool isAllowed)
+    {
+        // One for each namespace, because it takes those below it along.
+        Copy[] done = isAllowed
+            ? [.. copies.OrderBy(copy => copy.Mount.Point.Length).DistinctBy(copy => copy.Space).Where(Unmount)]
+            : [];
+        Copy shown = done.FirstOrDefault(copies[0]);
+        string text = $"{device.Path} is still mounted at {shown.Mount.Point} in the mount namespace of {shown.Space.Keeper}";
+        return done.Length > 0
+            ? new Leftover($"{text}; unmounting it there", IsEnding: true)
+            : new Leftover($"{text}; unmount it there, or end that namespace");
+    }
+
+    private bool Unmount(Copy copy)
+    {
+        (MountNamespace space, MountEntry[] table, MountEntry mount) = copy;
+        MountEntry[] stack = Array.FindAll(table, each => each.Point == mount.Point);
+
+        // A sandbox that follows the host's mounts must see the file system again when the service returns.
+        bool followsHost = mount.IsWithin(directory) && table.Any(each => each.Id == mount.Parent && each.Follows);
+        return space.Unmount(mount.Point, stack.Length - Array.IndexOf(stack, mount), seals: !followsHost);
+    }
+
+    private sealed record Copy(MountNamespace Space, MountEntry[] Table, MountEntry Mount);
+}

@@ -1,0 +1,63 @@
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary>Judges whether a systemd unit can be a resource on this node.</summary>
+internal static class UnitReview
+{
+    public static async Task JudgeAsync(string name, ResourcePrograms programs, List<string> errors, List<string> warnings)
+    {
+        if (await SystemdUnit.ReadAsync([name], programs).ConfigureAwait(false) is not [var unit]
+            || unit["LoadState"] != "loaded")
+        {
+            errors.Add($"systemd can't load the unit {name}; check the name, or leave the node out of 'nodes'");
+        }
+        else if (MembersOf(unit) is { } members)
+        {
+            errors.Add($"{name} only groups other units, and stays active when they fail; name {members} instead");
+        }
+        else if (unit["UnitFileState"] == "enabled")
+        {
+            errors.Add($"{name} is enabled, so each boot would start a second copy; run 'systemctl disable {name}'");
+        }
+        else if (await EnabledGroupOfAsync(unit, programs).ConfigureAwait(false) is { } group)
+        {
+            errors.Add($"{group} is enabled, so each boot would start a second copy of {name}; run 'systemctl disable {group}'");
+        }
+        else if (unit["KillMode"] is "process" or "none")
+        {
+            warnings.Add($"{name} has KillMode={unit["KillMode"]}; the supervisor ends the processes that its stop leaves");
+        }
+    }
+
+    /// <summary>The units to use in place of one that runs nothing itself; null for any other.</summary>
+    private static string? MembersOf(SystemdUnit unit)
+    {
+        string[] members = [.. unit.Parts.Intersect(unit.Started).Where(SystemdUnit.RunsPrograms)];
+        string[] related = [.. unit.Parts.Union(unit.Started).Where(SystemdUnit.RunsPrograms)];
+        if (Path.GetExtension(unit.Name) == ".target")
+        {
+            return Listed(members) ?? Listed(related) ?? "its service units";
+        }
+
+        if (unit["Type"] != "oneshot" || unit["ExecStop"].Length + unit["ExecStopPost"].Length > 0)
+        {
+            return null;
+        }
+
+        // systemd knows an instance, such as Debian's postgresql@15-main, only while something refers to it.
+        string stem = Path.GetFileNameWithoutExtension(unit.Name);
+        bool hasTemplate = File.Exists($"{Path.GetDirectoryName(unit["FragmentPath"])}/{stem}@.service");
+        bool doesNothing = unit["ExecStart"].Split('\n')
+            .All(command => command.Split(' ') is [_, "path=/bin/true" or "path=/usr/bin/true" or "path=true", ..]);
+        return Listed(members) ?? (doesNothing ? Listed(related) ?? (hasTemplate ? $"{stem}@INSTANCE.service" : null) : null);
+    }
+
+    private static string? Listed(string[] units) =>
+        units.Length == 0 ? null : string.Join(", ", units.Order(StringComparer.Ordinal));
+
+    private static async Task<string?> EnabledGroupOfAsync(SystemdUnit unit, ResourcePrograms programs)
+    {
+        string[] names = [.. unit.Units("PartOf")];
+        SystemdUnit[]? groups = names.Length == 0 ? null : await SystemdUnit.ReadAsync(names, programs).ConfigureAwait(false);
+        return groups?.FirstOrDefault(group => group["UnitFileState"] == "enabled" && group.Started.Contains(unit.Name))?.Name;
+    }
+}
