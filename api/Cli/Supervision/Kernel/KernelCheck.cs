@@ -77,7 +77,7 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or Win32Exception)
         {
-            return Words.Safe($"can't tell whether it is stopped: {error.Message}");
+            return Words.Safe($"can't check whether it is stopped: {error.Message}");
         }
     }
 

@@ -108,7 +108,10 @@ internal static class ServiceEndpoints
         ServiceDocument after = command is null
             ? Find(name, list)
             : await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false);
-        var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings) { Unique = unique };
+        var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings)
+        {
+            Unique = unique.Length == 0 ? null : unique,
+        };
         return isNew ? TypedResults.Created(after.Url, answer) : TypedResults.Ok(answer);
     }
 
