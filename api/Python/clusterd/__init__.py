@@ -4,8 +4,10 @@ The manual's page is /usr/share/doc/clusterd/developing/python.md.
 """
 
 from ._errors import ClusterError, EventsMissedError, LockBusyError, LockLostError, RefusedError, UnavailableError
-from ._locks import HeldLock, Locks, Mode
+from ._held import HeldLock
+from ._locks import Locks, Mode
 from ._membership import Event, Membership, Node, Snapshot
+from ._scope import LockScope
 
 __all__ = [
     "ClusterError",
@@ -14,6 +16,7 @@ __all__ = [
     "HeldLock",
     "LockBusyError",
     "LockLostError",
+    "LockScope",
     "Locks",
     "Membership",
     "Mode",

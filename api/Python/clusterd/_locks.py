@@ -1,18 +1,19 @@
 """Locks from this node's lockd."""
 
-import contextlib
 import enum
 import os
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 
-from ._errors import LockLostError, UnavailableError
-from ._session import Session
+from ._errors import UnavailableError
+from ._held import RELEASE_TIMEOUT_S, HeldLock
+from ._scope import LockScope
+from ._session import Session, task_modes
+from ._waits import Steps, run_blocking, running_loop
 from ._wire import encode
 
 _NO_QUEUE = 1
 _MAX_NAME_BYTES = 64
-_RELEASE_TIMEOUT_S = 2.0
 _LAST_TRY_TIMEOUT_S = 5.0
 
 
@@ -27,39 +28,9 @@ class Mode(enum.IntEnum):
     EX = 6
 
 
-class HeldLock:
-    """A granted lock. It belongs to the process that took it, and any of its threads may use it."""
-
-    def __init__(self, name: str, token: int, session: Session) -> None:
-        self.name: str = name
-        self.token: int = token
-        """The fencing token. Each later exclusive grant of this name has a greater one."""
-        self.lost: threading.Event = session.lost
-        """Set when the lock is lost."""
-        self.wanted: threading.Event = session.wanted
-        """Set once another request has waited for this lock."""
-        self.draining: threading.Event = session.draining
-        """Set while an operator drains this node, which waits for the release."""
-        self._session = session
-        self._process = os.getpid()
-
-    def check(self) -> None:
-        """Raises LockLostError if the lock is lost or released, or if this is a forked child of its holder."""
-        if os.getpid() != self._process:
-            raise LockLostError(f"lock '{self.name}' belongs to process {self._process}; a child must take its own")
-        if self.lost.is_set():
-            raise LockLostError(f"lock '{self.name}' is lost: {self._session.error}")
-        if self._session.closed.is_set():
-            raise LockLostError(f"lock '{self.name}' was released")
-
-    def release(self) -> None:
-        """Releases the lock. It never fails, may be repeated, and does nothing in a forked child.
-
-        It waits up to 2 s for lockd. If that is away, the release is repeated in the background.
-        """
-        if os.getpid() == self._process:
-            self._session.close()
-            self._session.finished.wait(_RELEASE_TIMEOUT_S)
+def _are_compatible(one: int, other: int) -> bool:
+    weaker, stronger = sorted((one, other))
+    return weaker == Mode.NL or (weaker == Mode.CR and stronger != Mode.EX) or weaker == stronger < Mode.PW
 
 
 class Locks:
@@ -74,18 +45,14 @@ class Locks:
         self._path = os.path.abspath(socket or os.environ.get("CLUSTER_LOCKD_SOCKET") or "/run/lockd/lockd.sock")
         self._connect_timeout = connect_timeout
 
-    @contextlib.contextmanager
     def lock(
         self, name: str, mode: Mode = Mode.EX, *, timeout: float | None = None, on_lost: Callable[[str], object] | None = None
-    ) -> Iterator[HeldLock]:
-        """Holds a lock during a `with` block, as `acquire` does. The block's end raises LockLostError if it was lost."""
-        held = self.acquire(name, mode, timeout=timeout, on_lost=on_lost)
-        try:
-            yield held
-        finally:
-            held.release()
-        if held.lost.is_set():
-            held.check()
+    ) -> LockScope:
+        """Holds a lock, as `acquire` does, during a `with` or `async with` block, or while a decorated function's body runs.
+
+        The end of the block or body raises LockLostError if the lock was lost, and in a child that was forked inside it.
+        """
+        return LockScope(lambda is_async: self._take(name, mode, timeout, on_lost, is_async))
 
     def acquire(
         self, name: str, mode: Mode = Mode.EX, *, timeout: float | None = None, on_lost: Callable[[str], object] | None = None
@@ -95,10 +62,21 @@ class Locks:
         `timeout` is how many seconds to wait for other holders; None is no limit. `on_lost` is called once, with the reason
         and on a thread of its own. Raises LockBusyError, UnavailableError or RefusedError; no exception leaves a lock behind.
         """
+        return run_blocking(self._take(name, mode, timeout, on_lost, is_async=False))
+
+    def _take(
+        self, name: str, mode: Mode, timeout: float | None, on_lost: Callable[[str], object] | None, is_async: bool
+    ) -> Steps[HeldLock]:
         if not 1 <= len(name.encode()) <= _MAX_NAME_BYTES:
             raise ValueError(f"the lock name {name!r} must have 1 to {_MAX_NAME_BYTES} bytes of UTF-8")
         if timeout is not None and not timeout >= 0:
             raise ValueError(f"the timeout {timeout} must be 0 or more seconds, or None")
+        place = (running_loop(), self._path, self._space, name)
+        if not is_async and timeout is None and not all(_are_compatible(mode, other) for other in task_modes(place)):
+            raise RuntimeError(
+                f"waiting for lock '{name}' would block the event loop, one of whose tasks holds or awaits it; "
+                "use 'async with', or decorate an 'async def'"
+            )
 
         # A wait ends with a request that does not queue. Only the answer to that tells a conflict from an outage.
         waits: list[tuple[int, float | None]] = [(0, timeout), (_NO_QUEUE, _LAST_TRY_TIMEOUT_S)]
@@ -107,9 +85,10 @@ class Locks:
         for flags, seconds in waits:
             take = encode("TakeLock", lock=1, resource=name.encode(), mode=Mode(mode), flags=flags, no_notice_timeout=True)
             session = Session(self._path, self._space, take, self._connect_timeout, on_lost)
+            session.of_task = (place, mode) if is_async else None
             try:
                 session.start()
-                session.answered.wait(None if seconds is None else min(seconds, threading.TIMEOUT_MAX))
+                yield session.answered, None if seconds is None else min(seconds, threading.TIMEOUT_MAX)
                 if session.error:
                     raise type(session.error)(f"cannot take lock '{name}': {session.error}")
                 if session.held:
@@ -119,5 +98,5 @@ class Locks:
             except BaseException:
                 session.close()
                 raise
-            session.finished.wait(_RELEASE_TIMEOUT_S)  # The next request must not find this one in its way.
+            yield session.finished, RELEASE_TIMEOUT_S  # The next request must not find this one in its way.
         raise UnavailableError(f"cannot take lock '{name}': {problem}")

@@ -1,15 +1,24 @@
 """One lock in a session of its own, from the request through replays to the release (lockd.proto)."""
 
+import inspect
+import os
 import threading
 import time
 from collections.abc import Callable
 
 from ._errors import ClusterError, LockBusyError, RefusedError, UnavailableError
 from ._holders import HOLDERS, identity, is_daemon_stopping
+from ._waits import Flag
 from ._wire import Connection, Message, encode
 
 _NOT_AVAILABLE = 1
 _PAUSE_S = 0.05
+_CALLBACK_TIMEOUT_S = 1.0
+
+# Their children run a program or a function of their own, and never return into the holder's code.
+_SPAWNERS = {"asyncio", "billiard", "multiprocess", "multiprocessing", "os", "socketserver", "subprocess"}
+
+_open: set["Session"] = set()
 
 
 class Session:
@@ -19,15 +28,17 @@ class Session:
     """
 
     def __init__(self, path: str, space: str, take: bytes, connect_timeout: float, on_lost: Callable[[str], object] | None):
-        self.answered = threading.Event()  # Then there is `held` or `error`.
+        self.answered = Flag()  # Then there is `held` or `error`.
         self.lost = threading.Event()
         self.wanted = threading.Event()
         self.draining = threading.Event()
-        self.finished = threading.Event()
+        self.finished = Flag()
         self.closed = threading.Event()
         self.held: Message | None = None
         self.error: ClusterError | None = None
         self.problem: str | None = f"lockd at {path} did not answer"  # None while lockd has the request.
+        self.of_task: tuple[object, int] | None = None  # If a coroutine has asked: its loop and lock, and the mode.
+        self._process = os.getpid()
         self._path = path
         self._space = space.encode()
         self._take = take
@@ -41,16 +52,40 @@ class Session:
         self._is_attached = False
 
     def start(self) -> None:
+        _open.add(self)
         threading.Thread(target=self._run, name="lockd session", daemon=True).start()
 
     def close(self) -> None:
         """The caller does not use or want the lock any more. It does not wait, and may be repeated."""
+        if os.getpid() != self._process:
+            self.disown()  # A fork in C code runs no hook.
+            return
         with self._gate:
             self.closed.set()
             if self._connection and self._is_attached:
                 self._connection.send(goodbye=b"")
             elif self._connection:
                 self._connection.hang_up()
+
+    def disown(self) -> bool:
+        """Ends the session in a forked child, and leaves the connection to the parent. Returns whether that loses a lock."""
+        if self not in _open:
+            return False
+        _open.discard(self)
+        for event in (self.answered, self.lost, self.wanted, self.draining, self.finished, self.closed):
+            was_set = event.is_set()
+            type(event).__init__(event)  # A thread that the child lacks may have held the event's mutex.
+            if was_set:
+                event.set()
+        self.finished.set()
+        return self._note_failure(UnavailableError(f"it belongs to process {self._process}; a child must take its own"))
+
+    def call_on_lost(self, wait_s: float = 0) -> None:
+        if self._on_lost:
+            # On another thread, so that it may release the lock.
+            thread = threading.Thread(target=self._on_lost, args=(str(self.error),), name="lock lost", daemon=True)
+            thread.start()
+            thread.join(wait_s)
 
     def _run(self) -> None:
         try:
@@ -63,6 +98,7 @@ class Session:
         self.closed.wait()
         self._forget()
         self.finished.set()
+        _open.discard(self)
 
     def _request(self) -> None:
         """Asks each lockd in turn, until one answers. Returns when that connection has ended."""
@@ -168,15 +204,17 @@ class Session:
                     connection.send(detach=b"")
 
     def _fail(self, error: ClusterError) -> None:
+        if self._note_failure(error):
+            self.call_on_lost()
+
+    def _note_failure(self, error: ClusterError) -> bool:
         if self.error or self.closed.is_set():
-            return
+            return False
         self.error = error
         self.answered.set()
         if self.held:
             self.lost.set()
-            if self._on_lost:
-                # On another thread, so that it may release the lock.
-                threading.Thread(target=self._on_lost, args=(str(error),), name="lock lost", daemon=True).start()
+        return self.lost.is_set()
 
     def _disconnect(self) -> None:
         with self._gate:
@@ -192,8 +230,25 @@ class Session:
         self._welcomes = [successor] if successor else []
 
 
+def task_modes(place: object) -> list[int]:
+    """The modes in which the tasks of one loop hold or await one lock."""
+    return [each.of_task[1] for each in list(_open) if each.of_task and each.of_task[0] == place and not each.closed.is_set()]
+
+
 def _expect(connection: Connection, kind: str) -> Message:
     answer = connection.receive()
     if answer.kind not in (kind, "Refused"):
         raise ConnectionError(f"it answered {answer.kind}, not {kind}")
     return answer
+
+
+def _after_fork() -> None:
+    lost = [session for session in list(_open) if session.disown()]
+    caller = frame.f_back if (frame := inspect.currentframe()) else None
+    # A callback is written to stop the holder's work. In a worker it would stop work that the parent's lock still protects.
+    if not caller or str(caller.f_globals.get("__name__")).partition(".")[0] not in _SPAWNERS:
+        for session in lost:
+            session.call_on_lost(_CALLBACK_TIMEOUT_S)  # A daemon forks again at once, which would cut the callback short.
+
+
+os.register_at_fork(after_in_child=_after_fork)

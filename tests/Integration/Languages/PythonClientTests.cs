@@ -12,7 +12,9 @@ public sealed class PythonClientTests
     {
         using Workplace place = await Workplace.CreateWithoutGrpcAsync();
         await RunAsync(
-            place, $"{RepositoryLayout.Root}/api/Python", "test_wire test_holders test_locks.LockTests test_membership");
+            place,
+            $"{RepositoryLayout.Root}/api/Python",
+            "test_wire test_holders test_locks.LockTests test_decorator test_fork test_membership");
     }
 
     [Fact]
