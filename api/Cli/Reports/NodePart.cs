@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 
 namespace Cluster.Api.Cli.Reports;
 
@@ -14,6 +15,9 @@ internal sealed class NodePart(NodeReportDocument document)
 
     public IReadOnlyList<LogLineDocument> Log { get; } =
         [.. document.Log.Select(line => line with { At = line.At.AddMilliseconds(-document.ClockOffsetMs) })];
+
+    /// <summary>Masks the services in an answer, which a daemon of release 0.8.0 has not done.</summary>
+    public static NodePart Of(NodeReportDocument answer) => new(ServiceMask.Apply(answer));
 
     public DateTime Corrected(DateTime time) => time.AddMilliseconds(-document.ClockOffsetMs);
 

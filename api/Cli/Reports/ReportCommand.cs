@@ -128,7 +128,7 @@ internal sealed class ReportCommand(CommonOptions common, CliConsole console)
             {
                 string path = $"/v1/nodes/{Uri.EscapeDataString(nodes[at])}/report?{period.Query[1..]}";
                 var (document, _) = await api.GetAsync(path, ApiJson.Default.NodeReportDocument, token).ConfigureAwait(false);
-                parts[at] = new NodePart(document);
+                parts[at] = NodePart.Of(document);
             }
             catch (CliException error) when (error.ProblemType == ProblemTypes.UnknownRoute)
             {

@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cluster.Api.Archive.Records;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
@@ -49,15 +50,25 @@ internal sealed class ReportCollector(IServiceProvider services, ReportQuestion 
 
         await state.ConfigureAwait(false);
         Redactor redactor = LearnSecrets(configuration);
-        return new NodeReportDocument(
+
+        // The services come first: a masked word could hide where the output of an agent begins.
+        NodeReportDocument part = ServiceMask.Apply(new NodeReportDocument(
             node,
             _files.OrderBy(file => file.Key, StringComparer.Ordinal).ToDictionary(file => file.Key, file => Text(file.Value)),
-            [.. log.Select(line => line with { Text = redactor.Clean(line.Text) })],
+            log,
             sightings.Copy(),
-            [.. _gaps.Distinct().Select(gap => redactor.Clean(gap))]);
+            [.. _gaps.Distinct()]));
+        return part with
+        {
+            Files = part.Files.ToDictionary(file => file.Key, file => Clean(file.Key, file.Value)),
+            Log = [.. part.Log.Select(line => line with { Text = redactor.Clean(line.Text) })],
+            Gaps = [.. part.Gaps.Select(gap => redactor.Clean(gap))],
+        };
 
-        string Text(JsonNode file) =>
-            file is JsonValue ? redactor.Clean(file.GetValue<string>()) : redactor.Clean(file)!.ToJsonString(s_readable);
+        static string Text(JsonNode file) => file is JsonValue ? file.GetValue<string>() : file.ToJsonString(s_readable);
+
+        string Clean(string name, string text) =>
+            _files[name] is JsonValue ? redactor.Clean(text) : Text(redactor.Clean(JsonNode.Parse(text))!);
     }
 
     private Redactor LearnSecrets(DaemonConfiguration? configuration)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Text.Json;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Configuration;
 using Cluster.Consensus;
@@ -105,10 +106,12 @@ internal sealed class ReportExchange(ICluster cluster, IServiceProvider services
         }
     }
 
+    /// <summary>Also masks the services, which a peer of release 0.8.0 has not done.</summary>
     internal static NodeReportDocument Unpack(string text)
     {
         using var zip = new GZipStream(new MemoryStream(Convert.FromBase64String(text)), CompressionMode.Decompress);
-        return JsonSerializer.Deserialize(zip, ApiJson.Default.NodeReportDocument) ?? throw new JsonException();
+        return ServiceMask.Apply(
+            JsonSerializer.Deserialize(zip, ApiJson.Default.NodeReportDocument) ?? throw new JsonException());
     }
 
     /// <summary>The reading with the shortest round trip counts: the first may have to open the connection.</summary>
