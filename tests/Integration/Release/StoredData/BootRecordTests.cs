@@ -3,13 +3,16 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
 
-/// <summary>Records the files that a program leaves for its successor on the same boot.</summary>
+/// <summary>Records the files that a program leaves for its successor on the same machine.</summary>
 /// <remarks>
-/// Their readers are internal, so the tests that open them are in the readers' own test projects: <c>ReleasedRecordTests</c>.
+/// Their readers are internal, so the tests that open them are in the readers' own test projects: <c>ReleasedRecordTests</c>
+/// and <c>ReleasedGrantTests</c>.
 /// </remarks>
 public sealed class BootRecordTests
 {
     public static TheoryData<string> Releases => [.. ReleaseHistory.Since(ReleaseHistory.V070)];
+
+    public static TheoryData<string> ReleasesWithGrants => [.. ReleaseHistory.Since(ReleaseHistory.V080)];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -29,5 +32,28 @@ public sealed class BootRecordTests
         Assert.All(
             ["data/holders", "data/memberships", "run/lockd.sock.orders.member", "run/spaces", "run/journal"],
             name => Assert.True(Path.Exists(recorded[name]), $"{name} is not recorded"));
+    }
+
+    [Theory]
+    [MemberData(nameof(ReleasesWithGrants))]
+    public async Task Grants_testimonies_actions_and_a_workers_state_are_recorded(string release)
+    {
+        using TemporaryFolder grants = await Recordings.UnpackAsync(
+            release, "grant-records.tar.gz", folder => RunAsync(folder["run"], "GrantRecords", "Cluster.Locks.Tests", "lockd"));
+        using TemporaryFolder host = await Recordings.UnpackAsync(
+            release,
+            "host-records.tar.gz",
+            folder => RunAsync(folder["host"], "HostRecords", "Cluster.Api.Tests", "clusterctl", "clusterd"));
+
+        Assert.All(
+            [grants["run/lockd.sock+orders.grants"], grants["run/lockd.sock.orders.testimony"], host["host/worker"]],
+            path => Assert.True(Path.Exists(path), $"{path} is not recorded"));
+
+        async Task<string[]> RunAsync(string output, string source, string name, params string[] programs)
+        {
+            ReleasedBuild build = await ReleasedBuild.GetAsync(release);
+            await Command.RunAsync(await build.CompileAsync($"{source}.cs.txt", $"{output}-build", name, programs), output);
+            return [output];
+        }
     }
 }

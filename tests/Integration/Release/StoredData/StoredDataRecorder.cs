@@ -40,6 +40,16 @@ internal static class StoredDataRecorder
         return [.. kept, files.ArchiveDump, files.PillDisk];
     }
 
+    public static async Task FillUntilSnapshotAsync(Node node)
+    {
+        for (int round = 0; round < 200 && Directory.GetFiles($"{node.DataFolder}/log", "*.snap").Length == 0; round++)
+        {
+            await node.SetLabelAsync("round", $"{round}");
+        }
+
+        await Eventually.Holds(() => Directory.GetFiles($"{node.DataFolder}/log", "*.snap").Length > 0, "a snapshot");
+    }
+
     private static async Task RecordClusterAsync(ProgramSet programs, string engine, StoredFiles files, PostgresServer? database)
     {
         await using Node node = new(1, files.Folder, programs);
@@ -51,12 +61,7 @@ internal static class StoredDataRecorder
         await node.CtlAsync(["token", "issue", "--role", "viewer", "--name", "dashboard", .. s_who]);
         await node.StartLockdAsync();
         await (engine == StoredFiles.BuiltIn ? FenceAndRemoveAsync(node, engine) : FenceAndRemoveVoterAsync(node, engine));
-        for (int round = 0; round < 200 && Directory.GetFiles($"{files.DataFolder}/log", "*.snap").Length == 0; round++)
-        {
-            await node.SetLabelAsync("round", $"{round}");
-        }
-
-        await Eventually.Holds(() => Directory.GetFiles($"{files.DataFolder}/log", "*.snap").Length > 0, "a snapshot");
+        await FillUntilSnapshotAsync(node);
 
         // These are in the log only, after the snapshot.
         await node.SetLabelAsync("rack", "7");

@@ -56,6 +56,7 @@ internal sealed class ReleasedBuild
                 <TargetFramework>net10.0</TargetFramework>
                 <OutputType>Exe</OutputType>
                 <ImplicitUsings>enable</ImplicitUsings>
+                <DefineConstants>RELEASE_{Path.GetFileName(_folder)}</DefineConstants>
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>
               <ItemGroup>

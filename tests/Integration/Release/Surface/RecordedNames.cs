@@ -13,14 +13,18 @@ internal static class RecordedNames
         AssertKept(file, await ReadAsync(file, list), await list(ProgramSet.Current));
 
     /// <summary>The same, for a list that is made from the files below the top of a checkout.</summary>
-    public static async Task AssertKeptInSourceAsync(string file, Func<string, IEnumerable<string>> list)
+    public static Task AssertKeptInSourceAsync(string file, Func<string, IEnumerable<string>> list) =>
+        AssertKeptInSourceAsync(file, ReleaseHistory.V060, root => Task.FromResult(list(root)));
+
+    /// <summary>The same, for names that the releases before <paramref name="since"/> do not have.</summary>
+    public static async Task AssertKeptInSourceAsync(string file, string since, Func<string, Task<IEnumerable<string>>> list)
     {
-        string[] recorded = await ReadEachAsync(file, async release =>
+        string[] recorded = await ReadEachAsync(file, since, async release =>
         {
             using TemporaryFolder source = await Recordings.CheckOutAsync(release);
-            return [.. list(source.Path)];
+            return [.. await list(source.Path)];
         });
-        AssertKept(file, recorded, list(RepositoryLayout.Root));
+        AssertKept(file, recorded, await list(RepositoryLayout.Root));
     }
 
     public static void AssertKept(string file, string[] recorded, IEnumerable<string> current)
@@ -33,12 +37,12 @@ internal static class RecordedNames
 
     /// <summary>The lines of all releases.</summary>
     public static Task<string[]> ReadAsync(string file, Func<ProgramSet, Task<IEnumerable<string>>> list) =>
-        ReadEachAsync(file, async release => await list((await ReleasedBuild.GetAsync(release)).Programs));
+        ReadEachAsync(file, ReleaseHistory.V060, async release => await list((await ReleasedBuild.GetAsync(release)).Programs));
 
-    private static async Task<string[]> ReadEachAsync(string file, Func<string, Task<IEnumerable<string>>> list)
+    private static async Task<string[]> ReadEachAsync(string file, string since, Func<string, Task<IEnumerable<string>>> list)
     {
         List<string> lines = [];
-        foreach (string release in ReleaseHistory.All)
+        foreach (string release in ReleaseHistory.Since(since))
         {
             string[] own = await File.ReadAllLinesAsync(await Recordings.FindAsync(release, file, async path =>
                 await File.WriteAllLinesAsync(path, (await list(release)).Distinct().Order(StringComparer.Ordinal))));

@@ -5,7 +5,7 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
 
-/// <summary>Every route, JSON field, flag, configuration key, metric and protobuf name of a release still exists.</summary>
+/// <summary>Every route, JSON field, flag, configuration key, metric, protobuf and Python name of a release exists.</summary>
 public sealed partial class SurfaceTests
 {
     [Fact]
@@ -61,6 +61,12 @@ public sealed partial class SurfaceTests
     [Fact]
     public Task Protobuf_messages_and_gRPC_services_keep_their_names_numbers_and_types() =>
         RecordedNames.AssertKeptInSourceAsync("protobuf.txt", ProtobufNames.InSource);
+
+    [Fact]
+    public Task The_Python_client_keeps_its_names_signatures_and_defaults() =>
+        RecordedNames.AssertKeptInSourceAsync("python.txt", ReleaseHistory.V080, async root =>
+            (await Command.RunAsync("python3", "-B", $"{Recordings.Sources}/Surface/python_names.py", $"{root}/api/Python"))
+                .Split('\n', StringSplitOptions.RemoveEmptyEntries));
 
     private static async Task<IEnumerable<string>> AskDaemonAsync(ProgramSet programs, Func<Node, Task<IEnumerable<string>>> ask)
     {

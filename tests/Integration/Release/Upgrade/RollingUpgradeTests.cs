@@ -17,7 +17,11 @@ public sealed class RollingUpgradeTests
         await cluster.StartAsync();
 
         await cluster.RestartAsync(cluster.Nodes[0], ProgramSet.Current);
-        await AssertAlreadyOffIsRefusedAsync(cluster.Nodes[0]);
+        if (commit is ReleaseHistory.V060 or ReleaseHistory.V070)
+        {
+            await AssertAlreadyOffIsRefusedAsync(cluster.Nodes[0]);
+        }
+
         await cluster.RestartAsync(cluster.Nodes[1], ProgramSet.Current);
         await cluster.RestartAsync(cluster.Nodes[2], ProgramSet.Current);
 

@@ -37,6 +37,7 @@ public sealed class ReleasedRecordTests
         Assert.All(holders, each => Assert.Equal(
             "41 900 998 997 00:00:30",
             $"{each.Member.Value} {each.Process.StartTicks} {each.User} {each.Group} {each.Policy.Timeout}"));
+        Assert.Equal(release == ReleaseHistory.V070 ? 0UL : 37UL, holders[0].Origin.Value);
         Array.ForEach(holders, files.Delete);
         Assert.Empty(files.Load());
     }
@@ -50,6 +51,7 @@ public sealed class ReleasedRecordTests
         // A copy of a data folder is never taken over, so the record is made to name this one.
         KeptNode kept = KeptNode.Parser.ParseFrom(File.ReadAllBytes(folder["data/memberships"]));
         Assert.Equal("/var/lib/cluster 5000000 700", $"{kept.DataDirectory} {kept.ProcessId} {kept.ProcessStart}");
+        Assert.Equal(release == ReleaseHistory.V070 ? "" : "web", string.Join(' ', kept.Services));
         kept.DataDirectory = folder["data"];
         File.WriteAllBytes(folder["data/memberships"], kept.ToByteArray());
         MembershipFile file = new(folder["data"], Boot, NullLogger.Instance);
