@@ -114,7 +114,7 @@ internal sealed class Contacts
         /// <summary>Like <see cref="LastHeard"/>, but moved by nothing else than a request.</summary>
         public MonotonicTime AskedAt { get; private set; } = MonotonicTime.DistantPast;
 
-        /// <summary>Its last sign of life: a request, or an answer to another member.</summary>
+        /// <summary>Its last sign of life: a request, an answer to another member, or see <see cref="CatchUpWatch"/>.</summary>
         public MonotonicTime AliveAt { get; set; } = MonotonicTime.DistantPast;
 
         /// <summary>What the node gave as the cause of a silence that is not recorded yet.</summary>

@@ -17,7 +17,8 @@ internal sealed class PeerDispatcher(
     Listener listener,
     HandoverSteward handovers,
     TwoNodeStandoff standoff,
-    LogStallWatch stalls)
+    LogStallWatch stalls,
+    CatchUpWatch catchUps)
 {
     /// <summary>When the last heartbeat arrived whose sender was the leader.</summary>
     public MonotonicTime LeaderSpokeAt { get; private set; } = MonotonicTime.DistantPast;
@@ -32,6 +33,7 @@ internal sealed class PeerDispatcher(
         }
 
         stalls.Observe(message);
+        catchUps.Observe(message, now);
         log.Receive(message, now);
         LeaderSpokeAt = message.Kind == RaftMessageKind.Heartbeat && message.From == log.Status.Leader ? now : LeaderSpokeAt;
     }

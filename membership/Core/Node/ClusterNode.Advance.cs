@@ -167,6 +167,7 @@ public sealed partial class ClusterNode
         NoticeOwnLife();
         (Command command, CommandOutcome outcome) = applied;
         _rules.Applied(command, outcome);
+        _catchUps.Applied(command, outcome, entry, now);
         if (outcome.Accepted && command.FenceAttemptStart is { IntentWasLocal: false })
         {
             FenceAttemptStart start = command.FenceAttemptStart;

@@ -12,6 +12,7 @@ public sealed partial class ClusterNode
     private readonly MembershipOptions _options;
     private readonly PendingRequests _requests;
     private readonly Contacts _contacts = new();
+    private readonly CatchUpWatch _catchUps;
     private readonly BootstrapRules _rules;
     private readonly Assembly _assembly;
     private readonly AssemblyNews _assemblyNews;
@@ -110,6 +111,7 @@ public sealed partial class ClusterNode
         _peerKubelet = new KubeletWatch(_settings, State, Effects.KubeletProbes);
         Allowances allowances = new(options, _settings, State, duties, _contacts, _assembly, _kubelets, now);
         _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, allowances);
+        _catchUps = new CatchUpWatch(_settings, State, duties, _contacts);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
         _listener = new Listener(options.Self, _settings, State);
@@ -159,7 +161,7 @@ public sealed partial class ClusterNode
         _stop = new NoQuorumStop(_settings, options);
         _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, duties, now);
         _dispatcher = new PeerDispatcher(
-            options, log, Effects, _contacts, _grantor, _holder, _detector, _listener, _handovers, _standoff, _stalls);
+            options, log, Effects, _contacts, _grantor, _holder, _detector, _listener, _handovers, _standoff, _stalls, _catchUps);
         _waits = new WaitReporter(State, log, _assembly, _stalls, _standoff, _groups, _supervisor);
         _lastSeen = now;
 
