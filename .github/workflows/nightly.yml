@@ -79,4 +79,5 @@ jobs:
       - run: ./cluster sim --tolerance --seeds 2000 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
       - run: ./cluster sim --tolerance --locks --seeds 500 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
       - run: ./cluster sim --sessions --seeds 1000 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
+      - run: ./cluster sim --seeds 2000 --from "$((800000000 + GITHUB_RUN_NUMBER * 2000))"
       - run: ./cluster sim --seeds 2000 --every 2 --from "$((900000001 + GITHUB_RUN_NUMBER * 4000))"

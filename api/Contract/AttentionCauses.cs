@@ -27,7 +27,7 @@ public static class AttentionCauses
     /// <summary>A change of voters can't begin.</summary>
     public const string VoterChangeBlocked = "voter-change-blocked";
 
-    /// <summary>A voter came back with an empty data folder.</summary>
+    /// <summary>A voter came back with an empty or rolled-back data folder.</summary>
     public const string VoterLostLog = "voter-lost-log";
 
     /// <summary>A member is not heard, and is not declared down.</summary>

@@ -74,8 +74,8 @@ public sealed record QuorumDocument
     public string? WaitsToTakePart { get; init; }
 
     /// <summary>
-    /// The voters that came back with an empty data folder: their votes do not count until they have caught up.
-    /// Known only to the leader.
+    /// The voters that came back with an empty or rolled-back data folder: their votes do not count until they have caught up.
+    /// An empty folder is known only to the leader.
     /// </summary>
     public IReadOnlyList<string> VotersWithoutLog { get; init; } = [];
 

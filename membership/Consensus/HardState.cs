@@ -4,7 +4,7 @@ namespace Cluster.Consensus;
 /// <param name="Term">The greatest term it has heard of.</param>
 /// <param name="VotedFor">
 /// Its vote in that term, or <see cref="NodeId.None"/>. 4294967295 marks a node that is being brought in and may not vote yet, 4294967294 before the first term a founder
-/// that knows that nothing was lost.
+/// that knows that nothing was lost. 4294967293 marks a node whose disk was rolled back and that has not caught up.
 /// </param>
 /// <param name="Standoff">That it means to have the other of two voters stopped; mostly none.</param>
 public readonly record struct HardState(Term Term, NodeId VotedFor, Standoff Standoff = default);

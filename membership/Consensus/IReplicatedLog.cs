@@ -43,6 +43,12 @@ public interface IReplicatedLog
     /// </summary>
     bool HasLostLog(NodeId node) => false;
 
+    /// <summary>
+    /// The nodes, perhaps including this one, that are known to have rolled-back disks and have not caught up. The list is
+    /// replaced when it changes.
+    /// </summary>
+    IReadOnlyList<NodeId> RolledBack => [];
+
     /// <summary>Advances time; to be called at least every few milliseconds and before any other input at a new time.</summary>
     void Tick(MonotonicTime now);
 

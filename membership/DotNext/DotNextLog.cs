@@ -69,6 +69,9 @@ public sealed class DotNextLog : IReplicatedLog, IAsyncDisposable
     public FoundingWait? FoundingWait { get; private set; }
 
     /// <inheritdoc/>
+    public IReadOnlyList<NodeId> RolledBack { get; private set; } = [];
+
+    /// <inheritdoc/>
     public bool IsAtRest { get; private set; }
 
     /// <inheritdoc/>
@@ -101,6 +104,7 @@ public sealed class DotNextLog : IReplicatedLog, IAsyncDisposable
         _replica.Elections.Tick();
         _replica.Tenure?.Tick();
         _replica.Reads.Tick();
+        _replica.Rollback.Tick();
     }
 
     /// <inheritdoc/>
@@ -273,6 +277,7 @@ public sealed class DotNextLog : IReplicatedLog, IAsyncDisposable
         (Configuration, ConfigurationIndex, FoundingWait) =
             (log.Configuration, log.Configurations.NewestIndex, _replica.Bootstrap.Wait);
         Status = _replica.PublishStatus();
+        RolledBack = _replica.Rollback.RolledBack;
         _noticeAt = _shown?.NoticeAt ?? MonotonicTime.DistantFuture;
         IsAtRest = _replica.Reads.IsIdle && (_shown?.IsIdle ?? (log.Commit == log.Entries.LastIndex && !Status.Leader.IsNone));
     }

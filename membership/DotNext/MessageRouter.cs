@@ -16,9 +16,10 @@ internal static class MessageRouter
             return;
         }
 
+        replica.Rollback.Hear(message);
         switch (message.Kind)
         {
-            case RaftMessageKind.PreVoteRequest or RaftMessageKind.VoteRequest when !replica.Elections.MayVote:
+            case RaftMessageKind.PreVoteRequest or RaftMessageKind.VoteRequest when !replica.Elections.MayVoteFor(message):
             case RaftMessageKind.PreVoteRequest when message.Term <= replica.Log.Term:
                 // Kept from DotNext, which would take the candidate's term, or encourage a rival in a term that has begun.
                 replica.Elections.Answer(message, isGranted: false);

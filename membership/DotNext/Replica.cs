@@ -11,6 +11,7 @@ internal sealed class Replica
         Options = options;
         Gate = gate;
         Log = new LocalLog(this, recovered);
+        Rollback = new RollbackGuard(new GuardedReplica(this), recovered.HardState);
         Snapshots = new LocalSnapshots(this, recovered.Snapshot);
         Bootstrap = new Bootstrap(this, recovered);
         Elections = new Elections(this);
@@ -27,6 +28,8 @@ internal sealed class Replica
     public LocalSnapshots Snapshots { get; }
 
     public Bootstrap Bootstrap { get; }
+
+    public RollbackGuard Rollback { get; }
 
     public Elections Elections { get; }
 
@@ -67,6 +70,7 @@ internal sealed class Replica
 
     public void EndTenure()
     {
+        Rollback.Collect();
         Tenure?.ReleaseRound();
         Tenure = null;
         Gate.Ask(Errands.News);

@@ -40,6 +40,7 @@ internal static class NodeFactory
             Self = options.Self,
             Voters = [.. founders.Select(node => node.Id)],
             AsksFounders = true,
+            RecognisesRollbacks = true,
             AbsentVoters = options.AbsentFounders,
             HeartbeatInterval = timing.HeartbeatInterval,
             ElectionTimeoutMin = timing.ElectionTimeoutMin,

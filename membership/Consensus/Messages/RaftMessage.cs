@@ -98,6 +98,9 @@ public readonly partial record struct RaftMessage
     /// <summary>A vote request: the leader of the term before asked the sender to stand, so patience with it is not called for.</summary>
     public bool IsSuccessor { get; init; }
 
+    /// <summary>Reminders, requests for votes and pre-votes, and their answers. Null from releases before 0.9.0.</summary>
+    public Recollection? Recollection { get; init; }
+
     /// <summary>A <see cref="RaftMessageKind.PreVoteRequest"/>.</summary>
     /// <param name="from">The node that thinks of standing.</param>
     /// <param name="to">The voter asked.</param>

@@ -70,4 +70,7 @@ public enum RaftMessageKind : byte
 
     /// <summary>Answers a <see cref="FoundingRequest"/>.</summary>
     FoundingResponse,
+
+    /// <summary>Carries a <see cref="Recollection"/>, and where the sender's log ends. Releases before 0.9.0 drop it.</summary>
+    Reminder,
 }

@@ -114,4 +114,13 @@ public enum RaftMutations : long
 
     /// <summary>Breaks L1: every election has one election timeout, so voters whose syncs take longer elect no leader.</summary>
     NeverBacksOff = 1L << 33,
+
+    /// <summary>A node that knows that its disk was rolled back votes before it has caught up.</summary>
+    VotesWhileRolledBack = 1L << 34,
+
+    /// <summary>Only the leader to which a node acknowledged an entry can show it that its disk was rolled back.</summary>
+    IgnoresReceipts = 1L << 35,
+
+    /// <summary>Every voter is remembered to hold all that is committed, so one that lags is taken to be rolled back.</summary>
+    RemembersUnacknowledged = 1L << 36,
 }

@@ -12,6 +12,7 @@ public sealed partial class RaftNode
             return;
         }
 
+        _rollback.Hear(message);
         switch (message.Kind)
         {
             case RaftMessageKind.PreVoteRequest:

@@ -10,6 +10,8 @@ public sealed partial class RaftNode
 
     private bool IsHardStateDurable => IsPersisted(_hardStateTicket);
 
+    private HardState StoredState => new(_term, _rollback.Stored(_votedFor), _standoff);
+
     private LogIndex DurableIndex
     {
         get
@@ -66,7 +68,7 @@ public sealed partial class RaftNode
     {
         _hardStateTicket = ++_lastTicket;
         _backoff.Written(_now);
-        Effects.Writes.Add(LogWrite.SaveHardState(_hardStateTicket, new HardState(_term, _votedFor, _standoff)));
+        Effects.Writes.Add(LogWrite.SaveHardState(_hardStateTicket, StoredState));
     }
 
     /// <summary>Asks for the write of entries that were just received.</summary>
@@ -112,7 +114,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>Sends once term and vote are on disk.</summary>
-    private void Send(in RaftMessage message) => SendAfter(_hardStateTicket, message);
+    private void Send(in RaftMessage message) =>
+        SendAfter(_hardStateTicket, message with { Recollection = _rollback.RecollectionFor(message.Kind) });
 
     /// <summary>Sends once term, vote and the log up to <paramref name="index"/> are on disk.</summary>
     private void SendOnceDurable(LogIndex index, in RaftMessage message) =>

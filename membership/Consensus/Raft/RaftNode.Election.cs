@@ -49,7 +49,7 @@ public sealed partial class RaftNode
     // A voter that is on its way out is needed until that is committed: perhaps only those that go hold the entry that removes them
     // (thesis §4.2.2). It counts the new voters' ballots, not its own.
     private bool MayStand =>
-        !_isNewcomer && (_peers.Electorate.HasSelf || _configurations.At(_commit).IsVoter(_self));
+        !_isNewcomer && _rollback.MayStand && (_peers.Electorate.HasSelf || _configurations.At(_commit).IsVoter(_self));
 
     /// <summary>
     /// Renews the promise that leadership rests on: no vote for anybody for one minimum election timeout, and no candidacy of
@@ -238,7 +238,7 @@ public sealed partial class RaftNode
 
     private void OnPreVoteRequest(in RaftMessage request)
     {
-        if (TellsOfRemoval(request.From) || _isNewcomer)
+        if (TellsOfRemoval(request.From) || _isNewcomer || !_rollback.MayVoteFor(request))
         {
             return;
         }
@@ -282,7 +282,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        if (_isNewcomer)
+        if (_isNewcomer || !_rollback.MayVoteFor(request))
         {
             return;
         }

@@ -32,11 +32,13 @@ public sealed partial class RaftNode
         TakeLeadersWord(heartbeat);
 
         // Acknowledged earlier in this term means on disk here and equal to the leader's, even if a restart has forgotten it.
-        if (heartbeat.Match <= _log.LastIndex)
+        // A rolled-back disk may hold another leader's entry there, so only one of this term is proof.
+        if (_options.RecognisesRollbacks ? _log.Matches(heartbeat.Match, _term) : heartbeat.Match <= _log.LastIndex)
         {
             Received(heartbeat.Match);
         }
 
+        _rollback.Follow(heartbeat, _received);
         AdvanceFollowerCommit(heartbeat.Commit);
         LogIndex durable = _received < DurableIndex ? _received : DurableIndex;
         Send(RaftMessage.HeartbeatResponse(_self, heartbeat.From, _term, heartbeat.SentAt, _received, durable) with

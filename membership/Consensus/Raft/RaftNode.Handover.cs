@@ -195,7 +195,7 @@ public sealed partial class RaftNode
             && request.Handovers >= _handovers
             && request.Index <= _log.LastIndex
             && Configuration.Voters.Contains(_self);
-        if (isMine && !HasForgotten && !_isNewcomer)
+        if (isMine && !HasForgotten && !_isNewcomer && !_rollback.IsRolledBack)
         {
             _successorHandovers = request.Handovers;
             BecomeCandidate(isSuccessor: true);

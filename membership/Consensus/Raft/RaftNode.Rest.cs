@@ -34,7 +34,8 @@ public sealed partial class RaftNode
     }
 
     private bool FollowerIsAtRest =>
-        _role == LogRole.Follower && !_leader.IsNone && _incoming is null && !_forwardedReads.IsAsking && !_forwardedReads.AreWaiting && !_isNewcomer;
+        _role == LogRole.Follower && !_leader.IsNone && _incoming is null && !_forwardedReads.IsAsking && !_forwardedReads.AreWaiting && !_isNewcomer
+        && !_rollback.IsRolledBack;
 
     /// <inheritdoc/>
     public void DelayHeartbeatsAtRest(TimeSpan delay)

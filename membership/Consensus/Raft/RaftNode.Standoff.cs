@@ -88,7 +88,7 @@ public sealed partial class RaftNode
             return $"the other node has a majority of the votes by itself ({Configuration}), so it may have committed entries that this node lacks: bring it back";
         }
 
-        bool isInStep = _isInStep;
+        bool isInStep = _isInStep && !_rollback.IsRolledBack;
         if (Mutants.IsOn(_options.Mutations, RaftMutations.GoesAloneOutOfStep))
         {
             isInStep = true;
@@ -162,6 +162,6 @@ public sealed partial class RaftNode
         _standoff = standoff;
         _isStandoffQuiet = false;
         _standoffTicket = ++_lastTicket;
-        Effects.Writes.Add(LogWrite.SaveHardState(_standoffTicket, new HardState(_term, _votedFor, _standoff)));
+        Effects.Writes.Add(LogWrite.SaveHardState(_standoffTicket, StoredState));
     }
 }

@@ -55,6 +55,7 @@ public sealed partial class RaftNode : IReplicatedLog
         _backoff = new ElectionBackoff(options.Seed);
         _log = new RaftLog(recovered);
         _term = recovered.HardState.Term;
+        _rollback = new RollbackGuard(this, recovered.HardState);
         _standoff = recovered.HardState.Standoff;
         _votedFor = recovered.HardState.VotedFor;
         if (Mutants.IsOn(_options.Mutations, RaftMutations.ForgetsVoteAtRestart))
@@ -108,7 +109,7 @@ public sealed partial class RaftNode : IReplicatedLog
                 FirstIndex = _log.Before.Next,
                 SnapshotIndex = SnapshotIndex,
                 DurableStandoff = IsStandoffDurable ? _standoff : default,
-                IsInStep = _isInStep,
+                IsInStep = _isInStep && !_rollback.IsRolledBack,
             };
         }
     }
@@ -143,6 +144,7 @@ public sealed partial class RaftNode : IReplicatedLog
             DropOvertakenTransfer();
         }
 
+        _rollback.Tick();
         FlushProposals();
         if (_role == LogRole.Leader && _now >= _rounds.Due)
         {
@@ -218,6 +220,8 @@ public sealed partial class RaftNode : IReplicatedLog
     {
         if (_role == LogRole.Leader)
         {
+            _rollback.Collect();
+
             // What was proposed is in the log, so whoever leads next finds it here or replaces it.
             WriteProposals();
 

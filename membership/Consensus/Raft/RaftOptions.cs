@@ -20,6 +20,12 @@ public sealed partial record RaftOptions
     public bool AsksFounders { get; init; }
 
     /// <summary>
+    /// Whether the voters exchange what each has acknowledged, so that one whose disk was rolled back withholds its vote. The
+    /// daemon always sets it.
+    /// </summary>
+    public bool RecognisesRollbacks { get; init; }
+
+    /// <summary>
     /// Those of <see cref="Voters"/> that are not there when the cluster begins, so that the others do not wait for their word. Should all others have lost their logs, what
     /// these hold is passed over unless they answer.
     /// </summary>

@@ -33,8 +33,12 @@ public sealed partial class ClusterNode
         _ => "the cluster is about to bootstrap",
     };
 
-    /// <summary>On the leader: the voters, by name, that have come back with an empty data folder and have yet to be brought in anew; their votes count for nothing.</summary>
-    public IReadOnlyList<string> VotersWithoutLog => [.. State.Voters.Where(Log.HasLostLog).Select(id => State.FindNode(id)?.Name ?? id.ToString())];
+    /// <summary>The voters, by name, whose data folders are empty (known to the leader) or rolled back.</summary>
+    public IReadOnlyList<string> VotersWithoutLog =>
+    [
+        .. State.Voters.Where(id => Log.HasLostLog(id) || Log.RolledBack.Contains(id))
+            .Select(id => State.FindNode(id)?.Name ?? id.ToString()),
+    ];
 
     /// <summary>
     /// How long a node that is up may be silent, and why (L5). Only the leader knows of the graces after a start or a loss of

@@ -137,6 +137,7 @@ internal sealed class Follower(Replica replica)
             replica.Gate.Ask(Errands.Drive);
         }
 
+        replica.Rollback.Follow(heartbeat, _received);
         Log.Send(RaftMessage.HeartbeatResponse(replica.Self, _leader, _term, heartbeat.SentAt, _received, Match) with
         {
             Patience = replica.Elections.Promise(),

@@ -70,8 +70,10 @@ internal sealed class Elections
 
     // DotNext counts the votes of its members, which follow the log with a delay.
     private bool MayStand =>
-        MayVote && _replica.Now >= _standsFrom
+        MayVote && _replica.Now >= _standsFrom && _replica.Rollback.MayStand
         && _replica.Roster.AsSpan().SequenceEqual(_replica.Log.Configuration.Voters.AsSpan());
+
+    public bool MayVoteFor(in RaftMessage request) => MayVote && _replica.Rollback.MayVoteFor(request);
 
     /// <summary>Helps nobody to be elected for one minimum election timeout.</summary>
     /// <returns>For how long.</returns>
@@ -205,7 +207,7 @@ internal sealed class Elections
     /// <param name="isGranted">What DotNext decided.</param>
     public void Answer(in RaftMessage request, bool isGranted)
     {
-        bool grants = isGranted && MayVote && !GoesFirst(request);
+        bool grants = isGranted && MayVoteFor(request) && !GoesFirst(request);
         if (grants)
         {
             _preVote?.Close();

@@ -69,7 +69,7 @@ internal sealed class LocalLog
         Backoff.Written(_replica.Now);
         Term = term;
         VotedFor = IsNewcomer && term > Term.Zero ? s_newcomerMark : votedFor;
-        _hardStateTicket = Write(LogWrite.SaveHardState(NextTicket(), new HardState(Term, VotedFor)));
+        _hardStateTicket = Write(LogWrite.SaveHardState(NextTicket(), new HardState(Term, _replica.Rollback.Stored(VotedFor))));
     }
 
     /// <summary>Completes when the term and vote that were just saved are on disk.</summary>
@@ -171,13 +171,14 @@ internal sealed class LocalLog
             ticket = _lastTicket;
         }
 
+        RaftMessage sent = message with { Recollection = _replica.Rollback.RecollectionFor(message.Kind) };
         if (ticket > _persistedTicket)
         {
-            _held.Add(ticket, message);
+            _held.Add(ticket, sent);
             return;
         }
 
-        _replica.Outbox.Messages.Add(message);
+        _replica.Outbox.Messages.Add(sent);
         _replica.Gate.Ask(Errands.Output);
     }
 

@@ -31,6 +31,7 @@ internal sealed class EffectCarrier(
     private static readonly TimeSpan s_waitsPause = TimeSpan.FromSeconds(5);
 
     private readonly VoterLinks _voters = new(links.Self, links.KeepConnected, () => links.Idle.IsLargeCluster);
+    private readonly RollbackLog _rollbacks = new(links.Self, logger);
     private Predicate<NodeId>? _isLinkNeeded;
     private LogIndex _overdueAsOf;
     private NodeRuntimeStatus _status = new(default, Incarnation.None, MonotonicTime.DistantPast, false, 0, 0, FeatureLevels.First);
@@ -210,6 +211,7 @@ internal sealed class EffectCarrier(
         }
 
         TellOfWaiting(node, now);
+        _rollbacks.Observe(node);
         LogChangeOf(node.Stall, node.State);
     }
 

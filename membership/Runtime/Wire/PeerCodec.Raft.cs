@@ -17,6 +17,7 @@ internal static partial class PeerCodec
             To = message.To.Value,
             Term = message.Term.Value,
             Session = message.Session,
+            Remembered = ToWire(message.Recollection),
         };
         PutRaft(envelope, message);
         return envelope.ToByteArray();
@@ -113,6 +114,9 @@ internal static partial class PeerCodec
             case RaftMessageKind.FoundingResponse:
                 envelope.FoundingAnswer = new FoundingAnswer { Question = message.Context, Ready = message.Granted, Begun = message.Rejected };
                 break;
+            case RaftMessageKind.Reminder:
+                envelope.Reminder = new Reminder { LastIndex = message.Index.Value, LastTerm = message.LogTerm.Value };
+                break;
             default:
                 throw NoForm(message.Kind.ToString());
         }
@@ -199,6 +203,8 @@ internal static partial class PeerCodec
         PeerEnvelope.KindOneofCase.FoundingAsk => RaftMessage.FoundingRequest(from, to, envelope.FoundingAsk.Question, envelope.FoundingAsk.Ready),
         PeerEnvelope.KindOneofCase.FoundingAnswer => RaftMessage.FoundingResponse(
             from, to, envelope.FoundingAnswer.Question, envelope.FoundingAnswer.Ready, envelope.FoundingAnswer.Begun),
+        PeerEnvelope.KindOneofCase.Reminder => RaftMessage.Reminder(
+            from, to, new LogIndex(envelope.Reminder.LastIndex), new Term(envelope.Reminder.LastTerm)),
         _ => default,
     };
 

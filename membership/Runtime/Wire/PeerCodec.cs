@@ -32,7 +32,9 @@ internal static partial class PeerCodec
         NodeId from = new(envelope.From);
         NodeId to = new(envelope.To);
         raft = RaftFrom(envelope, from, to, new Term(envelope.Term));
-        raft = raft.Kind == RaftMessageKind.None ? raft : raft with { Session = envelope.Session };
+        raft = raft.Kind == RaftMessageKind.None
+            ? raft
+            : raft with { Session = envelope.Session, Recollection = RecollectionFrom(envelope.Remembered) };
         other = raft.Kind == RaftMessageKind.None ? MembershipFrom(envelope, from, to) : null;
         return raft.Kind != RaftMessageKind.None || other is not null;
     }

@@ -291,6 +291,7 @@ internal sealed partial record Mutant
         .. OfKernels(),
         .. OfReleases(),
         .. OfShutdowns(),
+        .. OfRollbacks(),
         .. OfTolerance(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {

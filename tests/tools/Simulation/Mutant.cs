@@ -58,6 +58,7 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     public IEnumerable<ulong> Seeds(ulong first)
     {
         ulong end = InConsensus == true ? SeedRun.FirstWithTolerance : ulong.MaxValue;
+        first = NeedsReceipts && !SeedRun.HasReceipts(first) ? SeedRun.FirstWithReceipts : first;
         first = NeedsSessions ? SeedRun.WithSessions(first) : first;
         first = NeedsTolerance ? SeedRun.WithTolerance(first) : first;
         for (ulong seed = NeedsLocks ? SeedRun.WithLocks(first) : first; seed < end; seed++)

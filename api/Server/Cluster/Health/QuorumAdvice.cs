@@ -35,9 +35,9 @@ internal static class QuorumAdvice
         all.AddRange(quorum.VotersWithoutLog.Select(name => Advice.Warning(
             AttentionCauses.VoterLostLog,
             name,
-            $"{name} came back with an empty data folder",
+            $"{name} came back with an empty or rolled-back data folder",
             "its vote does not count until it has caught up",
-            "wait: it catches up as a learner and votes again; if it persists, check the other voters: clusterctl quorum")));
+            "wait: it catches up from the leader and votes again; if it persists, check the other voters: clusterctl quorum")));
         all.AddRange(view.Nodes.IntersectBy(quorum.LeftToOperator, node => node.Name).Select(node => Advice.Warning(
             AttentionCauses.NotHeard,
             node.Name,

@@ -60,6 +60,19 @@ public sealed class PeerCodecTests
         Assert.Equal(sent, received);
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_request_for_a_vote_carries_its_recollection(bool isRolledBack, bool isLastResort)
+    {
+        Recollection sent = new([new(new(2), new(7), new(3))], isRolledBack, isLastResort);
+        RaftMessage request = RaftMessage.VoteRequest(new(1), new(2), new(4), new(9), new(3)) with { Recollection = sent };
+
+        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(request), out RaftMessage received, out _));
+
+        AssertSame(request, received);
+    }
+
     /// <summary>Kinds of which no core knows: keys of pulses, operators' questions and their answers.</summary>
     private const int LinksOwn = 3;
 
@@ -301,6 +314,10 @@ public sealed class PeerCodecTests
                 break;
             case IReadOnlyList<NodeId> nodes:
                 Assert.Equal(nodes, (IReadOnlyList<NodeId>)received!);
+                break;
+            case Recollection recollection:
+                Assert.Equal(recollection.Receipts, ((Recollection)received!).Receipts);
+                Assert.Equal(recollection, (Recollection)received with { Receipts = recollection.Receipts });
                 break;
             case EntryRange entries:
                 var others = (EntryRange)received!;

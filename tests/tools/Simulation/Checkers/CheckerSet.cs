@@ -54,6 +54,7 @@ internal sealed class CheckerSet
             new KubeletChecker(world),
             new JoinTokenChecker(world),
             new VoterChecker(world),
+            new FalseRollbackChecker(world),
             .. Of(world, Facts),
             new GovernorChecker(world),
             new PathChecker(world),

@@ -52,6 +52,20 @@ internal sealed partial class SimulatedDisk
         _queued = new LogModel();
     }
 
+    /// <summary>Copies what is durable now.</summary>
+    /// <returns>Puts the copy in the place of the disk, once, while the machine is off.</returns>
+    public Action Copy()
+    {
+        (Action restoreFiles, LogModel synced, LogStep[] unsynced) = (Folder.CopyDurable(), _synced.Copy(), _unsynced.ToArray());
+        return () =>
+        {
+            Replace();
+            restoreFiles();
+            _unsynced.AddRange(unsynced);
+            (_synced, _queued) = (synced, synced.Copy());
+        };
+    }
+
     /// <summary>All faults end: the disk is whole and has room.</summary>
     public void Heal()
     {

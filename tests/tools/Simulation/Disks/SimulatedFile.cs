@@ -26,6 +26,9 @@ internal sealed class SimulatedFile
     /// <summary>True while something on disk differs from what was written there.</summary>
     public bool IsDamaged => _damage.Count > 0;
 
+    public SimulatedFile CopyDurable() =>
+        new() { _cache = [.. _disk], _disk = [.. _disk], _length = _diskLength, _diskLength = _diskLength };
+
     public int Read(long offset, Span<byte> target)
     {
         int count = (int)Math.Clamp(_length - offset, 0, target.Length);

@@ -73,6 +73,14 @@ internal sealed class SimulatedFolder(RandomStream random, DiskMutations mutatio
         _unsyncedNames.Clear();
     }
 
+    /// <returns>Puts back the files as they are on disk now.</returns>
+    public Action CopyDurable()
+    {
+        SortedDictionary<string, SimulatedFile> files =
+            new(_syncedNames.ToDictionary(each => each.Key, each => each.Value.CopyDurable()), StringComparer.Ordinal);
+        return () => (_names, _syncedNames) = (files, Copy(files));
+    }
+
     /// <summary>An exact copy takes the place of what is damaged.</summary>
     public void Repair()
     {

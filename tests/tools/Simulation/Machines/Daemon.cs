@@ -38,6 +38,7 @@ internal sealed class Daemon : HostProcess
                 Self = machine.Id,
                 Voters = world.Plan.Voters,
                 AsksFounders = world.Plan.ReplacesDisks || world.Absent.Count > 0,
+                RecognisesRollbacks = SeedRun.HasReceipts(world.Plan.Seed),
                 AbsentVoters = world.Absent,
                 HeartbeatInterval = timing.HeartbeatInterval,
                 ElectionTimeoutMin = timing.ElectionTimeoutMin,

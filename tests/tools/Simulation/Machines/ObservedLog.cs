@@ -83,6 +83,8 @@ internal sealed class ObservedLog(IReplicatedLog inner, Action<LogEntry> committ
 
     public FoundingWait? FoundingWait => inner.FoundingWait;
 
+    public IReadOnlyList<NodeId> RolledBack => inner.RolledBack;
+
     public bool HasLostLog(NodeId node) => inner.HasLostLog(node);
 
     public bool IsCaughtUp(NodeId learner) => inner.IsCaughtUp(learner);

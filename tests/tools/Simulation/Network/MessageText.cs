@@ -29,6 +29,8 @@ internal static class MessageText
         RaftMessageKind.ReadResponse => $"read {(m.Rejected ? "no" : $"at {m.Index}")} {m.From}→{m.To} {m.Term}",
         RaftMessageKind.FoundingRequest => $"bootstrap? {m.From}→{m.To} {(m.Granted ? "ready" : "empty")}",
         RaftMessageKind.FoundingResponse => $"bootstrap {m.From}→{m.To} {(m.Rejected ? "takes part" : m.Granted ? "ready" : "empty")}",
+        RaftMessageKind.Reminder =>
+            $"reminder {m.From}→{m.To} last {m.Index}/{m.LogTerm}{(m.Recollection!.IsRolledBack ? ", rolled back" : "")}",
         RaftMessageKind.Proposal => $"forward {m.From}→{m.To} {m.Data.Length} bytes",
         _ => m.ToString(),
     };

@@ -70,6 +70,9 @@ internal sealed class RaftHost : Host
     /// <summary>On a host that has come back: in the log before this, its number stands for a voter that is no more.</summary>
     public LogIndex RemovedAt { get; private set; }
 
+    /// <summary>A committed entry that the last rollback of its disk took away; 0 if there was none.</summary>
+    public LogIndex Forgotten { get; private set; }
+
     protected override bool MayBoot => !AwaitsRemoval;
 
     /// <summary>The disk is lost. The host stays off until the node is removed from the configuration.</summary>
@@ -94,6 +97,15 @@ internal sealed class RaftHost : Host
         IsWiped = isVoter;
         RemovedAt = isVoter ? new LogIndex(ulong.MaxValue) : RemovedAt;
         _world.After(after, () => PowerOn("with an empty disk, as who it was"));
+    }
+
+    /// <summary>The host boots from an older copy of its disk, which lacks <paramref name="forgotten"/>.</summary>
+    public void RollBack(Action restore, LogIndex forgotten)
+    {
+        PowerOff("disk rolled back");
+        (LostLog, Forgotten) = (Disk.SyncedLog, forgotten);
+        restore();
+        PowerOn("with an older copy of its disk");
     }
 
     /// <summary>A configuration without a vote for this host is committed: from there on nobody counts on its former life.</summary>

@@ -51,6 +51,12 @@ internal sealed class RaftPlan
         WipesDisks = Class == RaftSeedClass.Swarm && !HasFencers && seed % 10 == 9;
         MaxInflightBytes = random.Pick([400, 8_000, 1024 * 1024]);
         MaxUncommittedBytes = random.Pick([1_000, 20_000, 64 * 1024 * 1024]);
+        if (RollsBack)
+        {
+            (Class, HasFencers, WipesDisks, ChangeGapMs, StrayParts, Garble) = (RaftSeedClass.Swarm, false, false, 0, 0, 0);
+            (Spares, ClientGapMs) = (0, Math.Max(ClientGapMs, 40));
+        }
+
         if (IsRough)
         {
             (Class, HasFencers, WipesDisks, HasWeights) = (RaftSeedClass.Swarm, false, false, true);
@@ -72,6 +78,9 @@ internal sealed class RaftPlan
 
     /// <summary>A swarm seed with <see cref="Faults.RoughFaults"/>, whose cluster must also stay stable after them.</summary>
     public bool IsRough => Seed is >= FirstRoughSeed and <= LastRoughSeed;
+
+    /// <summary>Its only faults are those of <see cref="Faults.RollbackStory"/>.</summary>
+    public bool RollsBack => SeedRun.HasReceipts(Seed) && Seed % 4 == 3;
 
     /// <summary>In rough seeds each message is delayed by up to this, also after the faults.</summary>
     public double JitterMs { get; }

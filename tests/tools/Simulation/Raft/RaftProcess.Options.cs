@@ -48,6 +48,7 @@ internal sealed partial class RaftProcess
         Self = Id,
         Voters = IsFounder ? _world.FirstConfiguration.Voters : [],
         AsksFounders = _world.Plan.WipesDisks,
+        RecognisesRollbacks = SeedRun.HasReceipts(_world.Plan.Seed),
         HeartbeatInterval = Timing.HeartbeatInterval,
         ElectionTimeoutMin = Timing.ElectionTimeoutMin,
         ElectionTimeoutMax = Timing.ElectionTimeoutMax,

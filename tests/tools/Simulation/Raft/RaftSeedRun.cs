@@ -59,10 +59,15 @@ internal static class RaftSeedRun
             {
                 RaftSeedClass.Quiet => [],
                 RaftSeedClass.Steady => [new Faults.FollowerTrouble()],
-                _ when plan.IsRough => [],
+                _ when plan.IsRough || plan.RollsBack => [],
                 _ => plan.WipesDisks ? [.. s_swarm, new Faults.WipedDisk()] : s_swarm,
             });
-            world.RunUntil(plan.FaultsEnd);
+            if (plan.RollsBack)
+            {
+                new Faults.RollbackStory(world).Run();
+            }
+
+            world.RunUntil(Math.Max(world.Now, plan.FaultsEnd));
             new RaftRecovery(world, clients).Run();
         }, () => (int)world.Checks.Truth.Last.Value);
     }

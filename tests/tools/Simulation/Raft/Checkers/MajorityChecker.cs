@@ -49,6 +49,8 @@ internal sealed class MajorityChecker(RaftWorld world, StateMachineChecker truth
 
         // What was acknowledged before a disk was lost counts: so many losses are what a majority is for.
         LogModel log = host.HasLost ? host.LostLog! : host.Disk.SyncedLog;
-        return log.TermAt(entry.Index) == entry.Term || (log.Snapshot is { } snapshot && snapshot.Index >= entry.Index);
+        bool wasRolledBack = host.Forgotten > LogIndex.Zero && host.LostLog!.TermAt(entry.Index) == entry.Term;
+        return wasRolledBack || log.TermAt(entry.Index) == entry.Term
+            || (log.Snapshot is { } snapshot && snapshot.Index >= entry.Index);
     }
 }

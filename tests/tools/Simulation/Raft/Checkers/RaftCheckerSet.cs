@@ -21,6 +21,7 @@ internal sealed class RaftCheckerSet
             Leaders,
             new LogMatchingChecker(world),
             new WriteOrderChecker(world),
+            new RollbackChecker(world),
             Votes,
             new MajorityChecker(world, Truth),
             Configurations,

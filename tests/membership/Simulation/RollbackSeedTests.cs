@@ -1,0 +1,32 @@
+using Cluster.Simulation.Raft;
+
+namespace Cluster.Simulation.Tests;
+
+/// <summary>The seeds whose nodes exchange receipts.</summary>
+[Tier(Tier.Default)]
+[CpuBound]
+public sealed class RollbackSeedTests
+{
+    private static IEnumerable<ulong> Seeds => Enumerable.Range(0, 2_000).Select(each => SeedRun.FirstWithReceipts + (ulong)each);
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void A_rolled_back_voter_withholds_its_vote_and_catches_up(int voters) =>
+        AssertClean(Seeds.Where(seed => new RaftPlan(seed) is { RollsBack: true } plan && plan.Voters == voters).Take(6));
+
+    [Fact]
+    public void No_other_fault_is_taken_for_a_rollback() =>
+        AssertClean(Seeds.Where(seed => !new RaftPlan(seed).RollsBack).Take(24));
+
+    [Theory]
+    [InlineData("rolled-back-voter-counted")]
+    [InlineData("receipts-ignored")]
+    [InlineData("lag-taken-for-rollback")]
+    public void The_checker_catches_a_mutant(string name) => Assert.Equal("rollback", MutantTests.Catch(name).Rule);
+
+    private static void AssertClean(IEnumerable<ulong> seeds) => Assert.All(
+        seeds.Select(seed => SeedRun.Run(seed, Mutant.None)),
+        result => Assert.True(result.IsClean, $"seed {result.Seed} broke {result.Rule}: {result.What}"));
+}
