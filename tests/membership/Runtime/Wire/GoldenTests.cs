@@ -64,9 +64,10 @@ public sealed class GoldenTests
         PeerEnvelope again = PeerEnvelope.Parser.ParseFrom(other is null ? PeerCodec.Encode(raft) : PeerCodec.Encode(other));
         again.FeatureLevel = envelope.FeatureLevel;
 
-        // Not every kind has a term; only the engine's have a session.
+        // Not every kind has a term; only the engine's have a session and receipts.
         again.Term = again.Term == 0 ? envelope.Term : again.Term;
         again.Session = other is null ? again.Session : envelope.Session;
+        again.Remembered = other is null ? again.Remembered : envelope.Remembered;
 
         Assert.Equal(envelope, again);
     }
