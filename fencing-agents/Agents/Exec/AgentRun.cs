@@ -49,6 +49,10 @@ internal sealed class AgentRun(
             : await AgentProcess.RunAsync(command, limit, cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Runs a program that the agent itself uses. <paramref name="words"/> are its path and its arguments.</summary>
+    public Task<AgentAnswer> CallToolAsync(string[] words, TimeSpan limit) =>
+        AgentProcess.RunAsync(new AgentCommand(words[0], "") { Arguments = words[1..] }, limit, cancellation);
+
     /// <summary>Gives an order for every supply, also after one failed. The agent's <c>delay</c> is served once in an action.</summary>
     public async Task<List<AgentAnswer>> OrderAsync(string action)
     {

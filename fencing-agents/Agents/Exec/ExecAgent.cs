@@ -161,6 +161,6 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
 
         var status = await run.StatusAsync().ConfigureAwait(false);
         _checked = status.Succeeded;
-        return status;
+        return status.Succeeded ? await new ReservationCheck(run).ProbeAsync(status).ConfigureAwait(false) : status;
     }
 }

@@ -21,6 +21,12 @@ internal sealed class OffAction(AgentRun run)
             return FenceResult.Failed(FenceFailure.Configuration, complaint);
         }
 
+        var reservation = new ReservationCheck(run);
+        if (await reservation.BeforeOffAsync().ConfigureAwait(false) is { } unreserved)
+        {
+            return unreserved;
+        }
+
         var half = (run.Remaining - AgentTiming.Delay(run.Profile)) / 2;
         var ordered = await OrderAsync().ConfigureAwait(false);
         var lastRead = PowerState.Unknown;
@@ -35,7 +41,9 @@ internal sealed class OffAction(AgentRun run)
             var accepted = ordered.ExitCode == 0;
             if (accepted && seen.Power == PowerState.Off)
             {
-                return Reached(ordered);
+                return await reservation.AfterOffAsync(ordered).ConfigureAwait(false) is { } noCut
+                    ? noCut with { IsOffUnfinished = _inDoubt }
+                    : Reached(ordered);
             }
 
             lastRead = seen.Succeeded ? seen.Power : lastRead;

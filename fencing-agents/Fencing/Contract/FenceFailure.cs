@@ -44,4 +44,10 @@ public enum FenceFailure
 
     /// <summary>A scheduler chooses the target's machine, and nothing shows that the device belongs to that one (S9).</summary>
     Unbound,
+
+    /// <summary>A shared disk has no reservation and accepts every node's writes, so a cut is no evidence (S9).</summary>
+    NotEnforced,
+
+    /// <summary>The device only cuts the target off, and a failover needs it stopped.</summary>
+    OnlyCutsOff,
 }

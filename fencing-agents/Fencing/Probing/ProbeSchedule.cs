@@ -9,6 +9,8 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
     // A password that is refused is not tried again and again: controllers lock accounts.
     private const int MostPatience = 10;
 
+    private const int MaxRechecksOfAReservation = 20;
+
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private Dictionary<string, RequestBudget> _budgets = [];
 
@@ -75,6 +77,7 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
         if (_entries.TryGetValue(Key(path), out var entry) && entry is { Rank: null } or { IsProbed: true })
         {
             entry.IsHurried = true;
+            entry.IsOvertaken = entry.Running;
             entry.NextAt = now + Part(entry.Every < options.FirstWithin ? entry.Every : options.FirstWithin, 0.5 + (0.5 * chance()));
         }
     }
@@ -98,6 +101,7 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
 
         entry.Running = false;
         entry.NextAt = now + Pause(entry, finding);
+        entry.IsOvertaken = false;
         if (finding is not null)
         {
             entry.IsHurried = entry.IsProbed && finding.FailuresInARow == 1;
@@ -130,7 +134,10 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
 
         entry.Patience = 0;
         // A failure counts at once, so one that was only a hiccup should not count for long.
-        return finding.FailuresInARow == 1 ? Shorter(entry.Every) : Jittered(entry.Every);
+        // Nor should a lost reservation, which the cluster restores.
+        var rechecks = finding.Probe.Failure == FenceFailure.NotEnforced ? MaxRechecksOfAReservation : 1;
+        var isSoon = finding.FailuresInARow > 0 && (finding.FailuresInARow <= rechecks || entry.IsOvertaken);
+        return isSoon ? Shorter(entry.Every) : Jittered(entry.Every);
     }
 
     private TimeSpan Shorter(TimeSpan every) => Jittered(every < options.RecheckAfter ? every : options.RecheckAfter);
@@ -155,6 +162,9 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
         public bool IsProbed { get; set; }
 
         public bool IsHurried { get; set; }
+
+        /// <summary>Whether news came while its probe ran, so that a failure may be out of date.</summary>
+        public bool IsOvertaken { get; set; }
 
         /// <summary>Paths queue for a budget: first those with news, then first probes, then repetitions.</summary>
         public int Urgency => Rank is not { } rank ? 0 : IsHurried ? -1 : IsProbed ? int.MaxValue : rank;

@@ -40,6 +40,24 @@ public sealed class ProbeScheduleTests
     }
 
     [Fact]
+    public void A_lost_reservation_is_looked_at_again_soon_for_a_while()
+    {
+        _schedule.Set([(s_one, s_minute)], TimeSpan.Zero);
+        Assert.Equal(TimeSpan.FromSeconds(3), After(FenceFailure.NotEnforced, sound: false, failures: 20));
+        Assert.Equal(s_minute, After(FenceFailure.NotEnforced, sound: false, failures: 21));
+    }
+
+    [Fact]
+    public void News_during_a_probe_that_fails_is_not_lost()
+    {
+        _schedule.Set([(s_one, s_minute)], TimeSpan.Zero);
+        _schedule.Begin(s_one, TimeSpan.Zero);
+        _schedule.Hurry(s_one, TimeSpan.Zero);
+        _schedule.End(s_one, Finding(s_one, FenceFailure.Device) with { FailuresInARow = 2 }, TimeSpan.Zero);
+        Assert.Equal(TimeSpan.FromSeconds(3), _schedule.Wait(TimeSpan.Zero));
+    }
+
+    [Fact]
     public void A_password_that_is_refused_is_tried_ever_more_rarely()
     {
         _schedule.Set([(s_one, s_minute)], TimeSpan.Zero);

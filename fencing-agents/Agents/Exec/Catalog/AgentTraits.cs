@@ -42,4 +42,7 @@ internal sealed record AgentTraits(FenceAgentKind Kind)
 
     /// <summary>Its parameters that it splits at commas, without trimming.</summary>
     public string[] Lists { get; init; } = [];
+
+    /// <summary>If it fences by SCSI reservations, its parameter that names the program which reads them.</summary>
+    public string? ReservationTool { get; init; }
 }
