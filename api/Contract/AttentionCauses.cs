@@ -75,7 +75,7 @@ public static class AttentionCauses
     /// <summary>Only some of a node's fence paths work.</summary>
     public const string FenceDegraded = "fence-degraded";
 
-    /// <summary>None of a node's fence paths works.</summary>
+    /// <summary>None of a node's fence paths works, or none gives the evidence that a failover needs.</summary>
     public const string FenceNotReady = "fence-not-ready";
 
     /// <summary>A group is stopped or recovering.</summary>

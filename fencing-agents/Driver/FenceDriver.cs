@@ -117,6 +117,8 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         FenceFailure.NeedsHuman => "needs-human",
         FenceFailure.WrongTarget => "wrong-target",
         FenceFailure.Unbound => "unbound",
+        FenceFailure.OnlyCutsOff => "only-cuts-off",
+        FenceFailure.NotEnforced => AttemptFailures.NotEnforced,
         FenceFailure.Unproven => AttemptFailures.Unproven,
         FenceFailure.OffWhileRunning => AttemptFailures.OffWhileRunning,
         FenceFailure.PlugInFault => AttemptFailures.PlugInFault,

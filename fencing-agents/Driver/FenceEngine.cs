@@ -218,6 +218,18 @@ internal sealed class FenceEngine : IAsyncDisposable
             }
         }
 
+        // The probes of fence_scsi and fence_mpath fail on a node that is not unfenced yet.
+        if (name == _view?.Self && target.Trust.Except(former?.Trust ?? target.Trust).Any(each => each.UnfencedIncarnation != 0))
+        {
+            foreach (FencePath path in ClusterPaths.Findings.Where(each => !each.IsSound).Select(each => each.Path))
+            {
+                if (_view.FindDevice(path.Device) is { Config.OnRunsOnTarget: true })
+                {
+                    ClusterPaths.Hurry(path.Device, path.Target);
+                }
+            }
+        }
+
         Verify(ClusterPaths, target.Paths.Except(former?.Paths ?? target.Paths));
         Verify(FilePaths, target.FilePaths.Except(former?.FilePaths ?? target.FilePaths));
 
@@ -226,7 +238,7 @@ internal sealed class FenceEngine : IAsyncDisposable
             foreach (KnownPath path in news)
             {
                 if (path is { Sound: false, Failure: not "authentication" }
-                    && paths.FindingOf(path.Device, name)?.IsSound == true)
+                    && (path.Failure == AttemptFailures.NotEnforced || paths.FindingOf(path.Device, name)?.IsSound == true))
                 {
                     paths.Hurry(path.Device, name);
                 }

@@ -37,12 +37,15 @@ internal static class HistoryScreen
                 yield return Row(steps.Dequeue());
             }
 
+            bool isLeftCut = operation.Evidence == Evidence.FabricCut
+                && attempt is { Action: FenceAttemptAction.On, State: FenceAttemptState.Succeeded };
             string devices = attempt.Device ?? (attempt.Devices.Count > 0 ? string.Join(", ", attempt.Devices) : "its devices");
             yield return
             [
                 "", Time(attempt.StartedAt, "           HH:mm:ss"), "", $"{attempt.Number}. {Words.Of(attempt.Action)}",
                 $"by {devices} from {attempt.Executor}{(attempt.Level > 0 ? $", level {attempt.Level}" : "")}",
-                attempt.Evidence == Evidence.None ? "" : Words.Of(attempt.Evidence), Outcome(attempt),
+                attempt.Evidence == Evidence.None ? "" : Words.Of(attempt.Evidence),
+                isLeftCut ? "left cut off" : Outcome(attempt),
             ];
         }
 

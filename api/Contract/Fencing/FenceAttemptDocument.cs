@@ -32,7 +32,8 @@ public sealed record FenceAttemptDocument
     /// <summary>
     /// A stable failure code: <c>unreachable</c>, <c>authentication</c>, <c>privilege</c>, <c>still-on</c>, <c>timed-out</c>,
     /// <c>configuration</c>, <c>device</c>, <c>wrong-target</c>, <c>needs-human</c>, <c>plug-in-fault</c> (the plug-in itself
-    /// failed), <c>unbound</c> or <c>unknown</c> (no node was left to report); absent if it did not fail.
+    /// failed), <c>unbound</c>, <c>not-enforced</c> (a shared disk has no reservation)
+    /// or <c>unknown</c> (no node was left to report); absent if it did not fail.
     /// </summary>
     public string? Failure { get; init; }
 

@@ -32,7 +32,7 @@ public enum FenceReadiness
     /// <summary>It could be fenced, but not by the first level, or by one member only.</summary>
     Degraded,
 
-    /// <summary>It could not be fenced.</summary>
+    /// <summary>It could not be fenced, or the others would not take over from it.</summary>
     NotReady,
 }
 

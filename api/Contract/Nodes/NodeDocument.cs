@@ -100,6 +100,9 @@ public sealed record NodeDocument
     /// <summary>The same as a code, like an attention item's cause; absent if nothing is wrong.</summary>
     public string? ReadinessCause { get; init; }
 
+    /// <summary>Why it would not fail over, which makes it not ready; absent if nothing but its probes decides that.</summary>
+    public FailoverObstacleDocument? FailoverObstacle { get; init; }
+
     /// <summary>Whether a fence device must unfence it before it may hold anything.</summary>
     public bool AwaitsUnfencing { get; init; }
 

@@ -36,10 +36,11 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     {
         QuorumDocument quorum = Quorum(node, state, now);
         ILookup<NodeId, FenceOperation> releases = state.Releases.ToLookup(operation => operation.Node);
+        var forecast = new FailoverForecast(state, node.Settings);
         (NodeDocument Node, bool IsOfFile)[] nodes =
         [
             .. state.Nodes.Select(record => (
-                Node(record, quorum.Leader, state, Suspicion(record, node, now), releases[record.Id].LastOrDefault()),
+                Node(record, quorum.Leader, state, Suspicion(record, node, now), releases[record.Id].LastOrDefault(), forecast),
                 !record.IsArbiter && !state.Topology.Names(record))),
         ];
         FenceOperationDocument[] open = [.. state.OpenOperations.Select(operation => OperationProjection.Of(operation, state))];
@@ -126,7 +127,12 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     private static string NameOf(ClusterState state, NodeId id) => state.FindNode(id)?.Name ?? id.ToString();
 
     private NodeDocument Node(
-        NodeRecord record, string? leader, ClusterState state, SuspicionDocument? suspicion, FenceOperation? release) => new()
+        NodeRecord record,
+        string? leader,
+        ClusterState state,
+        SuspicionDocument? suspicion,
+        FenceOperation? release,
+        FailoverForecast forecast) => new()
     {
         Id = record.Id.Value,
         Name = record.Name,
@@ -155,6 +161,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         FenceLevels = state.Topology.Names(record) ? [.. state.Topology.LevelsOf(record).Select(level => level.Number)] : policy.Levels.GetValueOrDefault(record.Id) ?? [],
         Readiness = FencingProjection.Of(state.ReadinessOf(record.Id).Readiness),
         ReadinessBecause = DocumentMap.Optional(state.ReadinessOf(record.Id).Because),
+        FailoverObstacle = forecast.ObstacleOf(record) is var (kind, reason, remedy) ? new(kind, reason, remedy) : null,
         AwaitsUnfencing = record.AwaitsUnfencing,
         RestartGraceMs = record.IsRestarting ? (long)record.RestartGrace.TotalMilliseconds : null,
         SelfFencingMs = record.SelfFencing > TimeSpan.Zero && ExposedGuard.Read(record.SelfFencing) == WatchdogExposure.None

@@ -28,7 +28,7 @@ internal static class OperationProjection
             Reason = operation.Reason,
             Requester = operation.Requester,
             Phase = DocumentMap.Of(operation.Phase),
-            Result = DocumentMap.Optional(operation.Result),
+            Result = DocumentMap.Optional(ResultOf(operation)),
             Held = operation.Hold == HoldCause.None ? null : new(DocumentMap.Of(operation.Hold), operation.HoldDetail)
             {
                 KubeletAnswers = operation.Hold == HoldCause.Kubelet ? true : null,
@@ -61,4 +61,8 @@ internal static class OperationProjection
         StartedAt = DocumentMap.Time(attempt.StartedAtUnixMs),
         TookMs = attempt.Ended ? attempt.TookMs : null,
     };
+
+    /// <summary>The ledger closes every reboot as <c>powered-on</c>, but a node that was only cut off stays cut off.</summary>
+    private static string ResultOf(FenceOperation operation) =>
+        operation is { Result: "powered-on", Evidence: Membership.Protocol.Evidence.FabricCut } ? "fenced" : operation.Result;
 }

@@ -21,19 +21,21 @@ internal static class FencingProjection
         ClusterSettings settings = node.Settings with { Fencing = node.Settings.Fencing with { Levels = file.Levels } };
         FencePlan plan = new FencePlanner(state, settings, node.Log.Status.Leader).Plan(target, kind);
         TargetReadiness readiness = state.ReadinessOf(target.Id);
+        FailoverObstacle? obstacle = kind == FenceKind.On ? null : new FailoverForecast(state, settings).ObstacleOf(target);
+        bool needsOrder = obstacle?.Kind is FailoverObstacle.Votes or FailoverObstacle.TwoNode;
         return new FencePlanDocument
         {
             Node = target.Name,
             Kind = DocumentMap.Of(kind),
             Possible = plan.IsPossible,
-            Obstacles = plan.Obstacles,
+            Obstacles = obstacle is null ? plan.Obstacles : [.. plan.Obstacles, $"{name} would not fail over: {obstacle}"],
             Steps = [.. plan.Steps.Select(Step)],
             Then = [.. plan.Then.Select(Step)],
             NextLeaders = [.. plan.NextLeaders.Select(next => next.Name)],
             Standoff = plan.Standoff is not { } alone ? null : new FenceStandoffPlan(
                 alone.By.Name, alone.HasFirstTurn, Ms(alone.Silence), Ms(alone.TurnDelay), [.. alone.Steps.Select(Step)], Ms(alone.WorstCase)),
             WaitBeforeMs = Ms(plan.WaitBefore),
-            AutomaticAfterMs = target is { State: NodeLifeState.Up, IsMaintained: false } && kind != FenceKind.On
+            AutomaticAfterMs = target is { State: NodeLifeState.Up, IsMaintained: false } && kind != FenceKind.On && !needsOrder
                 ? Math.Max(Ms(settings.Timing.LeaseBound), Ms(settings.Timing.Tolerance))
                 : null,
             WorstCaseMs = Ms(plan.WorstCase),

@@ -15,6 +15,8 @@ internal sealed class DeviceSource(
 
     public FenceDeviceSet Devices => devices;
 
+    public bool IsFile => isFile;
+
     public PathProber Paths => paths;
 
     public FenceExecutor Executor { get; } = new(devices);

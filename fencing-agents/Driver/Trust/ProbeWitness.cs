@@ -29,6 +29,13 @@ internal sealed class ProbeWitness(
             FenceProbe? answer = DeviceSource.ReadsState(about)
                 ? await ReadAsync(path, about, probe, cancellation).ConfigureAwait(false)
                 : await probe(false).ConfigureAwait(false);
+            if (about.Kind == FenceAgentKind.Fabric
+                && answer is { IsSound: true }
+                && await CutCheck.ObstacleAsync(source, runtime, path, cancellation).ConfigureAwait(false) is { } obstacle)
+            {
+                return answer with { Failure = FenceFailure.OnlyCutsOff, Detail = $"It works, but {obstacle}." };
+            }
+
             return answer is null ? null : answer with { IsPassive = about.IsPassive };
         }
         catch (FenceConfigurationException error)
@@ -72,6 +79,12 @@ internal sealed class ProbeWitness(
         {
             // What it reads may be another machine's power, so it earns nothing.
             return answer with { Failure = FenceFailure.Unbound, Detail = unbound };
+        }
+
+        if (answer is { Failure: FenceFailure.NotEnforced } && start is { AwaitsUnfencing: true })
+        {
+            // Nothing was lost: the first unfencing makes the reservation.
+            return answer with { Failure = FenceFailure.Unproven };
         }
 
         if (start is null || answer is not { IsSound: true } || source.KeyOf(path.Device, path.Target) != key)

@@ -15,6 +15,12 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
     public async Task<FenceLevelResult?> RunAsync(
         DeviceSource source, FenceAttempt attempt, IReadOnlyList<string> devices, CancellationToken cancellation)
     {
+        if (order.Operation == default
+            && await CutCheck.RefuseInRaceAsync(source, devices, cancellation).ConfigureAwait(false) is { } cut)
+        {
+            return new FenceLevelResult(cut, new Dictionary<string, FenceResult>());
+        }
+
         (DeviceUse? Use, FenceResult? Refusal)[] checks =
             await Task.WhenAll(devices.Select(device => CheckAsync(source, attempt, device, cancellation))).ConfigureAwait(false);
         _uses.AddRange(checks.Select(check => check.Use).OfType<DeviceUse>());

@@ -74,6 +74,14 @@ internal sealed class AttemptPlanner(
             return null;
         }
 
+        // Since 4.13, fence_scsi registers its caller's key before it removes the target's, and would undo this node's own cut.
+        if (member is null
+            && state.FindNode(self) is { State: NodeLifeState.Fenced, Evidence: Evidence.FabricCut }
+            && level.Devices.Any(device => LostReservations.Registers(state, device)))
+        {
+            return null;
+        }
+
         AttemptAction action = on ? AttemptAction.SwitchOn : AttemptAction.SwitchOff;
         FenceAttemptStart start = new()
         {

@@ -5,13 +5,14 @@ using Google.Protobuf;
 namespace Cluster.Membership;
 
 /// <summary>
-/// The leader's duty to unfence running members after a fabric device was added or changed. The change itself can't open the
-/// operations, because a log entry opens one at most.
+/// The leader's duty to unfence running members after a fabric device was added or changed, or has lost its reservation. The
+/// change itself can't open the operations, because a log entry opens one at most.
 /// </summary>
 internal sealed class Unfencer(NodeId self, ClusterState state, DutyLog log, LeaseGrantor grantor, AttemptPlanner planner)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
 
+    private readonly LostReservations _lost = new(state);
     private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
 
     public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
@@ -24,21 +25,27 @@ internal sealed class Unfencer(NodeId self, ClusterState state, DutyLog log, Lea
             return;
         }
 
+        _lost.Update();
         foreach (NodeRecord node in state.Nodes)
         {
+            string? loss = _lost.ReasonFor(node, now);
+
             // A member that is not heard is about to be fenced, and an unfencing under way would delay that.
-            if (node.AwaitsUnfencing
+            if ((node.AwaitsUnfencing || loss is not null)
                 && state.OpenUnfencing(node.Id) is null
                 && state.OpenOperation(node.Id, node.Incarnation) is null
                 && planner.IsAlive(node, now, ownLife))
             {
                 _proposeAgainAt = now + s_proposeAgain;
-                log.TryPropose(CommandFor(node, wallClockMs).ToByteArray(), now, out _);
+                if (log.TryPropose(CommandFor(node, loss, wallClockMs).ToByteArray(), now, out _) && loss is not null)
+                {
+                    _lost.Proposed(node.Id, now);
+                }
             }
         }
     }
 
-    private Command CommandFor(NodeRecord node, long wallClockMs) => new()
+    private Command CommandFor(NodeRecord node, string? loss, long wallClockMs) => new()
     {
         AtUnixMs = wallClockMs,
         Proposer = self.Value,
@@ -49,8 +56,8 @@ internal sealed class Unfencer(NodeId self, ClusterState state, DutyLog log, Lea
             Incarnation = node.Incarnation.Value,
             Kind = FenceKind.On,
             Requester = FenceOperation.ByCluster,
-            Reason =
-                $"a fabric device was added or changed: {string.Join(", ", state.Topology.UnfencingOf(node))} must unfence it",
+            Reason = loss
+                ?? $"a fabric device was added or changed: {string.Join(", ", state.Topology.UnfencingOf(node))} must unfence it",
         },
     };
 }

@@ -102,7 +102,7 @@ internal sealed partial class TwoNodeStandoff(
         && state.FeatureLevel >= FeatureLevels.Membership
         && HasMet(peer)
         && (ownLife == Incarnation.None || state.IsAssembled(ownLife))
-        && LevelsOf(peer).Count > 0;
+        && targetLevels.Of(peer).Count > 0;
 
     /// <summary>On a leader whose own node is to be fenced, and can't be while it is needed: the other one is to lead, and may go on without it.</summary>
     public void HandOver(MonotonicTime now)
@@ -122,7 +122,7 @@ internal sealed partial class TwoNodeStandoff(
         }
 
         _mayActUntil = AttemptFailures.IsInDoubt(outcome.Failure) ? _mayActUntil : MonotonicTime.DistantPast;
-        bool isProven = outcome is { Succeeded: true, Evidence: Evidence.ObservedOff or Evidence.SelfFenced or Evidence.ConfirmedByHuman };
+        bool isProven = outcome.Succeeded && FailoverRules.ProvesStopped(outcome.Evidence);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.GoAloneUnproven))
         {
             isProven = true;
@@ -276,11 +276,14 @@ internal sealed partial class TwoNodeStandoff(
             ? attempt.ExecutorNonce == options.Nonce && (attempt.ExecutorIncarnation == Incarnation.None || attempt.ExecutorIncarnation == ownLife)
             : attempt.Executor != operation.Node));
 
-    private IReadOnlyList<FenceLevel> LevelsOf(NodeId node) => targetLevels.Of(node);
+    private IReadOnlyList<FenceLevel> LevelsOf(NodeId node) => FailoverForecast.ForRace(state, targetLevels.Of(node));
 
     private string Waiting(NodeRecord peer, MonotonicTime now)
     {
-        string why = LevelsOf(peer.Id).Count == 0 ? "no fencing level is configured for it; bring it back, or make sure that it is off and confirm that"
+        string none = targetLevels.Of(peer.Id).Count == 0
+            ? "no fencing level is configured for it"
+            : "its fencing levels only cut it off, which does not prove that it is stopped";
+        string why = LevelsOf(peer.Id).Count == 0 ? $"{none}; bring it back, or make sure that it is off and confirm that"
             : _trouble.Length > 0 ? $"{_trouble}; bring it back, or make sure that it is off and confirm that"
             : WhyHeldBack(peer, now) is { Length: > 0 } held ? $"{held}; bring it back, or make sure that it is off and confirm that"
             : peer.IsRestarting && now < Patience(peer) ? "its daemon is restarting"

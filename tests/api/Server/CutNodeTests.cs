@@ -38,6 +38,7 @@ public sealed class CutNodeTests : IDisposable
 
         Assert.Equal("reboot", operation.GetProperty("kind").GetString());
         Assert.Equal("fabric-cut", operation.GetProperty("evidence").GetString());
+        Assert.Equal("fenced", operation.GetProperty("result").GetString());
         JsonElement on = operation.GetProperty("attempts").EnumerateArray().Last();
         Assert.Equal(("on", "succeeded"), (on.GetProperty("action").GetString(), on.GetProperty("state").GetString()));
         Assert.Contains("not observed off", on.GetProperty("detail").GetString(), StringComparison.Ordinal);

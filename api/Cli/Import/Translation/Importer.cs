@@ -62,6 +62,7 @@ internal static class Importer
             new ServiceTranslation(cib, pacemaker, cluster, input.CibSecret).Translate();
         }
 
+        FailoverNotes.Add(cluster);
         PolicyTranslation.ListRest(pacemaker.Properties, notes);
         return cluster;
     }

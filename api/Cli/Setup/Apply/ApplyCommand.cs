@@ -122,7 +122,9 @@ internal sealed class ApplyCommand(CommonOptions common, CliConsole console)
         }
 
         await wait.ForFencingAsync(targets, cancellation).ConfigureAwait(false);
-        return " Every running node with a device can be fenced.";
+        return await wait.ObstacleAsync(cancellation).ConfigureAwait(false) is { } obstacle
+            ? $" The fence devices work, but {obstacle}."
+            : " Every running node with a device can be fenced.";
     }
 
     private static string Json(bool isDry, List<FencingDifference> changes, FencingPlan plan) => new JsonObject

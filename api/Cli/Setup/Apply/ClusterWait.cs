@@ -39,7 +39,7 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
             [
                 .. from node in cluster.Nodes
                    where nodes.Contains(node.Name) && node is { State: NodeState.Up, Arbiter: false }
-                       && node.Readiness is not (FenceReadiness.Ready or FenceReadiness.Degraded)
+                       && !HasWorkingDevices(node)
                    select $"{node.Name} can't be fenced: {node.ReadinessBecause ?? "not probed yet"}",
             ];
             return reasons.Length > 0 ? string.Join("; ", reasons) : cluster.Quorum.Quorate ? null : "the cluster has no quorum";
@@ -47,6 +47,17 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
         ExitCode.NotHealthy,
         "The file is applied; 'clusterctl readiness NODE' shows the details",
         cancellation);
+
+    /// <summary>Why a running node would not fail over; null if each would.</summary>
+    public async Task<string?> ObstacleAsync(CancellationToken cancellation)
+    {
+        (ClusterDocument cluster, _) =
+            await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
+        return cluster.Nodes.FirstOrDefault(node => node is { State: NodeState.Up, FailoverObstacle: not null })
+            is { FailoverObstacle: { } obstacle } first
+            ? $"{first.Name} would not fail over: {obstacle.Reason}; {obstacle.Remedy}"
+            : null;
+    }
 
     /// <summary>Until a node is up, can be fenced if it has a device, and has probed what works from the others.</summary>
     /// <exception cref="CliException">The timeout passed.</exception>
@@ -58,7 +69,7 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
                 return $"{name} has not joined; check that the nodes reach each other's peer ports by TCP and UDP";
             }
 
-            if (node is { Arbiter: false, FenceLevels.Count: > 0, Readiness: FenceReadiness.Unknown or FenceReadiness.NotReady })
+            if (node is { Arbiter: false, FenceLevels.Count: > 0 } && !HasWorkingDevices(node))
             {
                 return $"{name} can't be fenced: {node.ReadinessBecause ?? "not probed yet"}";
             }
@@ -154,4 +165,10 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
             return (error.Message.TrimEnd('.'), error.Code);
         }
     }
+
+    /// <summary>A cluster that has too few nodes for a failover so far, or is fenced manually, can still be set up.</summary>
+    private static bool HasWorkingDevices(NodeDocument node) =>
+        node is { Readiness: FenceReadiness.Ready or FenceReadiness.Degraded }
+        || (node is { Readiness: FenceReadiness.NotReady, FailoverObstacle: not null }
+            && node.ReadinessCause != AttentionCauses.FenceNotReady);
 }

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using FailoverObstacle = Cluster.Membership.FailoverObstacle;
 using FeatureLevels = Cluster.Membership.FeatureLevels;
 
 namespace Cluster.Api.Server.Cluster;
@@ -33,6 +34,7 @@ internal static class ReadinessAdvice
             { Stale: true } => Unknown(AttentionCauses.NoQuorum, WithoutQuorum),
             _ when view.Quorum.Stall is { CommitsStopped: true } =>
                 Unknown(AttentionCauses.CommitsStopped, "commits have stopped, so no probe is recorded and no node is fenced"),
+            { Readiness: FenceReadiness.Ready or FenceReadiness.Degraded, FailoverObstacle: { } why } => Obstructed(node, why),
             { Readiness: FenceReadiness.Ready } => node,
             { Readiness: FenceReadiness.Degraded } => node with { ReadinessCause = AttentionCauses.FenceDegraded },
             { Readiness: FenceReadiness.NotReady } => node with { ReadinessCause = AttentionCauses.FenceNotReady },
@@ -72,6 +74,8 @@ internal static class ReadinessAdvice
                 { } node when node.Name == judged.AnsweredBy && each.Paths.Count == 0
                     && (fromPeers is not null || node.ReadinessBecause == Alone) =>
                     each with { Readiness = node.Readiness, Because = node.ReadinessBecause, Paths = fromPeers?.Paths ?? [] },
+                { FailoverObstacle: not null } node when each.Readiness is FenceReadiness.Ready or FenceReadiness.Degraded =>
+                    each with { Readiness = node.Readiness, Because = node.ReadinessBecause },
                 { } node when each.Readiness == FenceReadiness.Unknown =>
                     each with { Because = each.Because ?? node.ReadinessBecause },
                 _ => each,
@@ -96,9 +100,9 @@ internal static class ReadinessAdvice
             yield return Advice.Warning(
                 node.ReadinessCause!,
                 node.Name,
-                node.Readiness == FenceReadiness.NotReady
-                    ? $"{node.Name} could not be fenced"
-                    : $"only some fence paths to {node.Name} work",
+                node.ReadinessCause == AttentionCauses.FenceDegraded ? $"only some fence paths to {node.Name} work"
+                    : node.FailoverObstacle is { Kind: FailoverObstacle.WeakEvidence } ? $"{node.Name} would not fail over"
+                    : $"{node.Name} could not be fenced",
                 node.ReadinessBecause,
                 $"see the result of each probe: clusterctl readiness {node.Name}");
         }
@@ -126,4 +130,17 @@ internal static class ReadinessAdvice
 
         string[] Names(string cause) => [.. members[cause].Select(node => node.Name)];
     }
+
+    /// <summary>
+    /// Too few votes and manual fencing are an operator's choice. They are no problem in the status, which could never be
+    /// healthy otherwise; readiness and the doctor report them.
+    /// </summary>
+    private static NodeDocument Obstructed(NodeDocument node, FailoverObstacleDocument obstacle) => node with
+    {
+        Readiness = FenceReadiness.NotReady,
+        ReadinessBecause = $"{obstacle.Reason}; {obstacle.Remedy}{(node.ReadinessBecause is { } probes ? $"; {probes}" : "")}",
+        ReadinessCause = obstacle.Kind is not (FailoverObstacle.Votes or FailoverObstacle.Manual) ? AttentionCauses.FenceNotReady
+            : node.Readiness == FenceReadiness.Degraded ? AttentionCauses.FenceDegraded
+            : null,
+    };
 }

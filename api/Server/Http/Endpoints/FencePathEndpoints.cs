@@ -89,8 +89,10 @@ internal static class FencePathEndpoints
     /// <summary>No device needs repair here: a setting is missing, so the overview names it.</summary>
     private static FenceReadinessDocument WithRemedy(FenceReadinessDocument node) =>
         node.Because is not null
-        && node.Paths.FirstOrDefault(path => path.Failure == FenceDriver.Word(FenceFailure.Unbound)) is { } unbound
-            ? node with { Because = $"{node.Because}. {unbound.Detail}" }
+        && node.Paths.FirstOrDefault(path => path.Failure == FenceDriver.Word(FenceFailure.Unbound)
+            || path.Failure == FenceDriver.Word(FenceFailure.NotEnforced)
+            || path.Failure == FenceDriver.Word(FenceFailure.OnlyCutsOff)) is { } found
+            ? node with { Because = $"{node.Because}. {found.Detail}" }
             : node;
 
     private static FenceReadinessDocument Of(KnownTarget target, FencingView view, FenceEngine engine)

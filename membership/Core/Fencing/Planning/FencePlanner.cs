@@ -41,7 +41,7 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
             Obstacles(target, kind, steps, leads && nextLeaders.Length == 0), steps.Any(step => step.Executor is not null), steps, then, wait, WorstCase(wait, steps), settings.Fencing.RetryMin)
         {
             NextLeaders = nextLeaders,
-            Standoff = kind == FenceKind.On ? null : Standoff(target, levels),
+            Standoff = kind == FenceKind.On ? null : Standoff(target, FailoverForecast.ForRace(state, levels)),
         };
     }
 

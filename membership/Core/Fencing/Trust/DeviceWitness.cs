@@ -37,6 +37,7 @@ internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener li
         {
             Doubts = _doubts,
             WasSuspect = node.IsSuspect,
+            AwaitsUnfencing = node is { State: NodeLifeState.Up, AwaitsUnfencing: true },
         };
 
     /// <summary>A probe read "on" for every supply, or "off" for at least one.</summary>
@@ -158,7 +159,7 @@ internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener li
             return null;
         }
 
-        return TrustRules.Judge(trust, node);
+        return LostReservations.IsKeyLost(state, trust) ? Distrust.KeyLost(node.Name) : TrustRules.Judge(trust, node);
     }
 
     /// <summary>

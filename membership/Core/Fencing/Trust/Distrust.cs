@@ -34,6 +34,12 @@ public sealed record Distrust(string Failure, string Detail, bool EndsWhenSeenOn
         $"It reported {node}, or one of its supplies, as off while {node} was running. Check its address and plug.",
         EndsWhenSeenOn: false);
 
+    internal static Distrust KeyLost(string node) => new(
+        AttemptFailures.OffWhileRunning,
+        $"It lost the key of {node} while {node} was running. A member is unfenced again; if {node} is down, make sure that it "
+        + "is stopped, and confirm that. If the array has restarted, have it keep its reservations (aptpl).",
+        EndsWhenSeenOn: false);
+
     internal static Distrust Disproved(string node) => new(
         AttemptFailures.OffWhileRunning,
         $"It reported {node} as switched off, but {node} kept running; another machine may have lost its power. "

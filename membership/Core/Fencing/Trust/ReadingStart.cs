@@ -24,6 +24,9 @@ public sealed record ReadingStart(DeviceKey Device, NodeId Target, Incarnation I
     /// <summary>Whether the node was suspect, and so not known to run.</summary>
     public bool WasSuspect { get; internal init; }
 
+    /// <summary>Whether the node was a member that had yet to be unfenced.</summary>
+    public bool AwaitsUnfencing { get; internal init; }
+
     /// <summary>How many doubts this process had noted. The log index can't order readings while nothing is committed.</summary>
     internal ulong Doubts { get; init; }
 }

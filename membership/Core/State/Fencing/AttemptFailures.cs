@@ -21,6 +21,9 @@ public static class AttemptFailures
     /// <summary>A device reported the target as off while the target was running.</summary>
     public const string OffWhileRunning = "off-while-running";
 
+    /// <summary>A shared disk has no reservation. The members are unfenced again, which restores it.</summary>
+    public const string NotEnforced = "not-enforced";
+
     /// <summary>No failure, but the detail of an attempt to switch a node on, or to let it in, that was not waited for, as the node had joined: nobody has said what its devices did.</summary>
     public const string JoinedFirst = "the node joined before the attempt was reported";
 

@@ -108,7 +108,7 @@ internal sealed class ReleaseRules(StateContext context, NodeTable nodes, FenceL
     private void Fenced(NodeFencedEvent fenced)
     {
         // The order of Evidence is no guide: pods run on after a fabric cut, and after the lock holders have exited.
-        bool isStopped = fenced.Evidence is Evidence.ObservedOff or Evidence.SelfFenced or Evidence.ConfirmedByHuman;
+        bool isStopped = FailoverRules.ProvesStopped(fenced.Evidence);
         if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.ReleaseOnAnyEvidence))
         {
             isStopped = true;

@@ -102,7 +102,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         foreach (GroupRecord group in context.FeatureLevel >= FeatureLevels.Tolerance ? groups.Of(node.Id) : groups.All)
         {
             bool isTooWeak = group.IsService
-                ? latest < group.RequiredEvidence || latest == Evidence.FabricCut
+                ? !FailoverRules.MovesService(latest, group.RequiredEvidence)
                 : evidence < group.RequiredEvidence;
             if (Mutants.IsOn(context.Mutations, MembershipMutations.TakeWeakEvidence))
             {

@@ -131,4 +131,15 @@ public sealed class ImportTopologyTests
         Assert.Empty(imported.Devices);
         imported.AssertNote(NoteKind.ActionNeeded, "is left out", reason);
     }
+
+    [Theory]
+    [InlineData(2, "two_node: 1", true)]
+    [InlineData(2, "", true)]
+    [InlineData(3, "", false)]
+    public void Nodes_that_would_not_fail_over_are_listed(int nodes, string quorum, bool isListed)
+    {
+        var imported = new Imported(Corosync(nodes, quorum), pcs: Script("d fence_scsi devices=/dev/none pcmk_host_list=n1,n2"));
+
+        Assert.Equal(isListed, imported.Report.Contains("n1, n2 would not fail over", StringComparison.Ordinal));
+    }
 }
