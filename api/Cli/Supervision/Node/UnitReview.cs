@@ -10,7 +10,7 @@ internal static class UnitReview
         {
             errors.Add($"systemd can't load the unit {name}; check the name, or leave the node out of 'nodes'");
         }
-        else if (MembersOf(unit) is { } members)
+        else if (!StopsItsMembers(unit) && MembersOf(unit) is { } members)
         {
             errors.Add($"{name} only groups other units, and stays active when they fail; name {members} instead");
         }
@@ -22,11 +22,20 @@ internal static class UnitReview
         {
             errors.Add($"{group} is enabled, so each boot would start a second copy of {name}; run 'systemctl disable {group}'");
         }
+        else if (StopsItsMembers(unit))
+        {
+            warnings.Add($"{name} may stay active when its units fail; to have them checked, name {MembersOf(unit)} instead");
+        }
         else if (unit["KillMode"] is "process" or "none")
         {
             warnings.Add($"{name} has KillMode={unit["KillMode"]}; the supervisor ends the processes that its stop leaves");
         }
     }
+
+    /// <summary>Such a target is safe, because a stop waits for its parts.</summary>
+    private static bool StopsItsMembers(SystemdUnit unit) => Path.GetExtension(unit.Name) == ".target"
+        && unit.Started.Where(SystemdUnit.RunsPrograms).ToArray() is { Length: > 0 } started
+        && !started.Except(unit.Parts).Any();
 
     /// <summary>The units to use in place of one that runs nothing itself; null for any other.</summary>
     private static string? MembersOf(SystemdUnit unit)

@@ -46,10 +46,13 @@ public sealed class LeftoverUnitTests
         Shell("""
             unit plain.service [Service] Type=oneshot RemainAfterExit=yes ExecStart=/bin/true
             unit shop.target Wants=plain.service
+            unit part.service PartOf=whole.target [Service] ExecStart=/bin/true
+            unit whole.target Wants=part.service
             cp /lib/systemd/system/postgresql{,@}.service units
             manager
             """);
         Assert.Empty(await ErrorsOfAsync("plain"));
+        Assert.Empty(await ErrorsOfAsync("whole.target"));
         Assert.Matches("name plain.service instead", await ErrorsOfAsync("shop.target"));
         Assert.Matches("name postgresql@INSTANCE.service instead", await ErrorsOfAsync("postgresql"));
 
