@@ -34,7 +34,10 @@ def _lock_coroutine(lock: _Lock, function: _Function) -> _Function:
     async def locked(*arguments: Any, **options: Any) -> Any:
         async with lock():
             result = function(*arguments, **options)
-            return await result if inspect.isawaitable(result) else result
+            if inspect.isawaitable(result):
+                result = await result
+        locker = _locker_of_result(result, None)
+        return locker(lock, lambda: result)() if locker else result
 
     return locked
 

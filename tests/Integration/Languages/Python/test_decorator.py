@@ -60,8 +60,12 @@ class DecoratorTests(unittest.TestCase):
         async def drain(job):
             return [each async for each in job()][0]
 
+        async def makes_generator():
+            return generator()
+
         for body, run in (
             (self.is_held, lambda job: job()),
+            (makes_generator, lambda job: list(asyncio.run(job())).pop()),
             (coroutine, lambda job: asyncio.run(job())),
             (coroutine, lambda job: asyncio.run(wait(job))),
             (generator, lambda job: list(job()).pop()),
