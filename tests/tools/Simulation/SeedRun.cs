@@ -14,11 +14,12 @@ internal static class SeedRun
     /// <summary>From here on, with real locks and a tolerance, one lock manager serves client processes as lockd does.</summary>
     public const ulong FirstWithSessions = (2 * FirstWithLocks) + FirstWithTolerance;
 
-    /// <summary>From here to the rough seeds, the nodes exchange receipts, by which they recognise a rolled-back disk.</summary>
+    /// <summary>From here on, the nodes exchange receipts, by which they recognise a rolled-back disk.</summary>
     public const ulong FirstWithReceipts = 800_000_000;
 
-    /// <summary>Also among the seeds with a tolerance, real locks or sessions.</summary>
-    public static bool HasReceipts(ulong seed) => seed % FirstWithTolerance is >= FirstWithReceipts and < RaftPlan.FirstRoughSeed;
+    /// <summary>Also among the seeds with a tolerance, real locks or sessions. The first rough ones hunt mutants.</summary>
+    public static bool HasReceipts(ulong seed) =>
+        seed % FirstWithTolerance is (>= FirstWithReceipts and < RaftPlan.FirstRoughSeed) or >= RaftPlan.FirstRoughSeed + 4000;
 
     public static bool HasSessions(ulong seed) => seed >= FirstWithSessions && HasTolerance(seed);
 

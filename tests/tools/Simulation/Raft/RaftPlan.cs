@@ -80,7 +80,7 @@ internal sealed class RaftPlan
     public bool IsRough => Seed is >= FirstRoughSeed and <= LastRoughSeed;
 
     /// <summary>Its only faults are those of <see cref="Faults.RollbackStory"/>.</summary>
-    public bool RollsBack => SeedRun.HasReceipts(Seed) && Seed % 4 == 3;
+    public bool RollsBack => SeedRun.HasReceipts(Seed) && Seed < FirstRoughSeed && Seed % 4 == 3;
 
     /// <summary>In rough seeds each message is delayed by up to this, also after the faults.</summary>
     public double JitterMs { get; }
