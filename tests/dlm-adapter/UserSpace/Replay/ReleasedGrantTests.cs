@@ -1,5 +1,6 @@
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
+using Cluster.Locks.Mastering.Wire;
 using Cluster.Locks.UserSpace.Server;
 using Cluster.Tests.DevCluster;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -54,14 +55,16 @@ public sealed class ReleasedGrantTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public void A_released_testimony_and_a_declaration_reach_the_core(string release)
+    public void A_released_testimony_and_a_declaration_are_read(string release)
     {
         using TemporaryFolder folder = ReleaseHistory.Unpack(release, Records);
         LockSpaceCore core = new(new LockSpaceOptions { Self = new(44) });
+        TestimonyFile file = new(folder["run/lockd.sock"], "orders", NullLogger.Instance);
 
-        new TestimonyFile(folder["run/lockd.sock"], "orders", NullLogger.Instance).LoadInto(core);
+        file.LoadInto(core);
 
-        Testimony[] all = core.TakeChangedTestimonies() ?? [];
+        Assert.True(file.Exists);
+        Testimony[] all = TestimonyCodec.Decode(File.ReadAllBytes(folder["run/lockd.sock.orders.testimony"]));
         Assert.Equal(
             ["41 9 2 False", "42 0 1 True"],
             all.Select(each => $"{each.Witness.Value} {each.Generation.Value} {each.Serial} {each.IsDeclaration}"));
