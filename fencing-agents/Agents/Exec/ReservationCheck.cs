@@ -19,10 +19,18 @@ internal sealed partial class ReservationCheck(AgentRun run)
 
     /// <summary>
     /// Why no order should be given; null if it may. Without a reservation the agent would remove the key and then fail, and no
-    /// later order could count.
+    /// later order could count. Nor could one after the failed order of a node that lacks the disk, such as an arbiter.
     /// </summary>
-    public async Task<FenceResult?> BeforeOffAsync() =>
-        await UnreservedAsync(run.Remaining / 4).ConfigureAwait(false) is { Failure: FenceFailure.NotEnforced } no ? no : null;
+    public async Task<FenceResult?> BeforeOffAsync()
+    {
+        var failed = await UnreservedAsync(run.Remaining / 4).ConfigureAwait(false);
+        if (failed is null or { Failure: FenceFailure.NotEnforced })
+        {
+            return failed;
+        }
+
+        return await run.StatusAsync().ConfigureAwait(false) is { Succeeded: false } unread ? unread : null;
+    }
 
     /// <summary>Why an order that succeeded, and a status that reads off, are no cut; null if they are one.</summary>
     public async Task<FenceResult?> AfterOffAsync(AgentAnswer order)

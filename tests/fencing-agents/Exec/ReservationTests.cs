@@ -30,6 +30,17 @@ public sealed class ReservationTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_without_the_disk_gives_no_order_that_would_leave_a_doubt()
+    {
+        using var agent = Agent("fence_scsi", "exit 1", status: 1);
+
+        var off = await agent.RunAsync(Device(agent, null), FenceAction.Off);
+
+        Assert.Equal((false, false), (off.Succeeded, off.IsOffUnfinished));
+        Assert.Empty(agent.Input("off"));
+    }
+
+    [Fact]
     public async Task A_reservation_that_is_lost_during_the_order_is_noticed()
     {
         using var agent = Agent("fence_scsi", $"echo Powered OFF; : > {_folder["b"]}");
