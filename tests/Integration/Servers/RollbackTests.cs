@@ -1,7 +1,6 @@
 using Cluster.Api.Contract;
 using Cluster.Integration.Tests.Setup;
 using Cluster.Tests.DevCluster;
-using Cluster.Tests.Support;
 using FeatureLevels = Cluster.Membership.FeatureLevels;
 
 namespace Cluster.Integration.Tests.Servers;
