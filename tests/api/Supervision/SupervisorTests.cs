@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 
 namespace Cluster.Api.Planning.Tests;
 
@@ -276,6 +277,7 @@ public sealed class SupervisorTests
         Assert.Equal("on n1, the check after the stop of db found a leftover: a container has it", _world.Web.Detail);
         N1.StopLeaks = false;
         AssertRunsOn("n3");
+        Assert.Equal(0UL, ServicePlacement.ReportOf(_world.Web, "n1")!.Condition.FailedRound);
         Assert.Empty(_world.Fenced);
     }
 

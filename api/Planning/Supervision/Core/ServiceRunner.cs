@@ -116,12 +116,22 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         ResourceOutcome outcome = isBlind ? ResourceOutcome.Failed
             : isStranger && result is { Outcome: not ResourceOutcome.Success, Leftover: null } ? ResourceOutcome.NotRunning
             : result.Outcome;
-        if (chain.Take(action.Index, action.Order.Action, outcome, result.Leftover is not null))
+        bool hasFailed = chain.Take(action.Index, action.Order.Action, outcome, result.Leftover is not null);
+        _failures.Leftover = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Leftover;
+        if (hasFailed)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");
             bool isMissing = result is { WasCalled: false, Outcome: ResourceOutcome.Unusable };
-            _failures.Add(service.Definition, problem, isFinal: isStopping || isMissing);
+            if (isStopping && result.Leftover is not null)
+            {
+                _failures.Leftover = problem;
+            }
+            else
+            {
+                _failures.Add(service.Definition, problem, isFinal: isStopping || isMissing);
+            }
+
             _stopAt = isStopping ? here.Now + s_stopRetry : _stopAt;
             _startAt = action.Order.Action == ResourceAction.Start ? here.Now + _failures.StartPause : _startAt;
             _asksForFence |= isStopping && result.WasCalled;
