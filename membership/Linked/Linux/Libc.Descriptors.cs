@@ -14,6 +14,7 @@ internal static unsafe partial class Libc
     public const int O_NOCTTY = 0x100;
     public const int O_NONBLOCK = 0x800;
     public const int O_DSYNC = 0x1000;
+    public const int O_PATH = 0x200000;
     public const int O_CLOEXEC = 0x80000;
     public const int F_GETFD = 1;
     public const int F_SETFD = 2;

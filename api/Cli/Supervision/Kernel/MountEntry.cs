@@ -4,7 +4,7 @@ namespace Cluster.Api.Cli.Supervision;
 
 /// <summary>A line of proc_pid_mountinfo(5). A mount that <c>Follows</c> gets the mounts and unmounts of another.</summary>
 internal sealed record MountEntry(
-    ulong Id, ulong Parent, string Device, string Root, string Point, bool Follows, string Type, string Source)
+    ulong Id, ulong Parent, string Device, string Root, string Point, bool Follows, string? Peers, string Type, string Source)
 {
     public static MountEntry[] Parse(string? table) =>
     [
@@ -19,6 +19,7 @@ internal sealed record MountEntry(
                words[3],
                Unescape(words[4]),
                words[6..dash].Any(tag => tag.StartsWith("master:", StringComparison.Ordinal)),
+               Array.Find(words[6..dash], tag => tag.StartsWith("shared:", StringComparison.Ordinal)),
                words[dash + 1],
                Unescape(words[dash + 2])),
     ];

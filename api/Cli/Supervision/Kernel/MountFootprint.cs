@@ -1,4 +1,5 @@
 using Cluster.Linux;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -25,7 +26,7 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
         bool mayForce = parameters.GetValueOrDefault("force_unmount", "")
             is "" or "safe" or "move" or "yes" or "true" or "1" or "YES" or "TRUE" or "True" or "ja" or "on" or "ON";
         return !isExempt && MountedDevice.Named(name, programs) is { } found
-            ? new MountFootprint(found, parameters.GetValueOrDefault("directory", "/"), mayForce)
+            ? new MountFootprint(found, Resolved(parameters.GetValueOrDefault("directory", "/")), mayForce)
             : null;
     }
 
@@ -60,7 +61,8 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
             .. from space in MountNamespace.All(processes, host)
                let table = space.ReadMounts()
                from mount in table.Where(device.Backs)
-               select new Copy(space, table, mount),
+               let peers = Array.Find(table, each => each.Id == mount.Parent)?.Peers
+               select new Copy(space, table, mount, peers is not null && host.Any(each => each.Peers == peers)),
         ];
         HashSet<ulong> mounts = [.. copies.Select(copy => copy.Mount.Id)];
         if (processes.FindAll(process => device.IsUsedBy(process, mounts)) is { Count: > 0 } users)
@@ -76,7 +78,16 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
         return isClaimed is null ? null
             : processes.FindAll(device.IsOpenIn) is { Count: > 0 } openers
                 ? new Leftover($"{device.Path} is held by {LocalProcess.Describe(openers)}; wait for that, or stop it")
+            : _signalled.Count > 0 ? new Leftover($"the kernel is still unmounting {device.Path}", IsEnding: true)
             : new Leftover($"the kernel still holds {device.Path}; look for a loop device, an overlay or an NFS export on it");
+    }
+
+    /// <summary>A folder as mount tables name it, without symbolic links.</summary>
+    private static string Resolved(string folder)
+    {
+        int descriptor = Libc.open(folder, Libc.O_PATH | Libc.O_CLOEXEC);
+        using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+        return LocalProcess.LinkOf($"/proc/self/fd/{descriptor}") ?? folder;
     }
 
     private Leftover End(List<LocalProcess> users, int signal)
@@ -106,13 +117,14 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
 
     private bool Unmount(Copy copy)
     {
-        (MountNamespace space, MountEntry[] table, MountEntry mount) = copy;
+        (MountNamespace space, MountEntry[] table, MountEntry mount, bool reachesHost) = copy;
         MountEntry[] stack = Array.FindAll(table, each => each.Point == mount.Point);
 
         // A sandbox that follows the host's mounts must see the file system again when the service returns.
         bool followsHost = mount.IsWithin(directory) && table.Any(each => each.Id == mount.Parent && each.Follows);
-        return space.Unmount(mount.Point, stack.Length - Array.IndexOf(stack, mount), seals: !followsHost);
+        return space.Unmount(mount.Point, stack.Length - Array.IndexOf(stack, mount), seals: !followsHost && !reachesHost);
     }
 
-    private sealed record Copy(MountNamespace Space, MountEntry[] Table, MountEntry Mount);
+    /// <summary>A seal that <c>ReachesHost</c> would appear there too, and the agent would take it for the file system.</summary>
+    private sealed record Copy(MountNamespace Space, MountEntry[] Table, MountEntry Mount, bool ReachesHost);
 }

@@ -13,7 +13,7 @@ internal sealed partial record MountedDevice(string Path, uint Major, uint Minor
 
     public string Number => $"{Major}:{Minor}";
 
-    /// <summary>Whether a name means the same disk on every machine, which <c>/dev/sdb</c> or a label need not.</summary>
+    /// <summary>Whether a name means the same disk on every machine. A UUID does not: a disk's clone has it too.</summary>
     public static bool IsWorldwide(string name) => WorldwideName().IsMatch(name);
 
     /// <summary>Finds it by any name that mount(8) takes; null if this node lacks it, as it does an inactive volume.</summary>
@@ -93,6 +93,6 @@ internal sealed partial record MountedDevice(string Path, uint Major, uint Minor
     [GeneratedRegex(@"^(-(?<tag>[UL])\s*|--(?<tag>uuid|label)(=|\s+)|(?<tag>(PART)?(UUID|LABEL)|ID)=)(?<value>.+)$")]
     private static partial Regex Tag();
 
-    [GeneratedRegex("^(-U|--uuid|(PART)?UUID=|/dev/disk/by-((part)?uuid/|id/(wwn-|scsi-3|nvme-eui|(dm|md)-uuid-)))")]
+    [GeneratedRegex("^/dev/disk/by-id/(wwn-|scsi-3|nvme-eui|dm-uuid-(part[0-9]+-)?mpath-)")]
     private static partial Regex WorldwideName();
 }

@@ -34,11 +34,25 @@ public sealed class LeftoverMountTests
     [Tier(Tier.Full)]
     public Task A_container_that_keeps_the_hosts_mount_busy_does_not_fail_the_stop() => RunAsync(async () =>
     {
-        Shell("disk; follower follower");
+        Shell("disk; follower follower; ln -s data link");
+
+        Assert.Null(await StopAsync(Mount("directory=/run/link")));
+
+        Shell("not runs follower; grep -q 'used by follower' log");
+    });
+
+    [Fact]
+    public Task A_namespace_that_shares_its_mounts_with_the_host_leaves_nothing_there() => RunAsync(async () =>
+    {
+        Shell("""
+            disk
+            mkdir data/sub
+            idle peer 'mount --make-private data; mount -t tmpfs sub data/sub' unshare --mount --propagation unchanged
+            """);
 
         Assert.Null(await StopAsync(Mount()));
 
-        Shell("not runs follower; grep -q 'used by follower' log");
+        Shell("runs peer; not mountpoint data");
     });
 
     [Fact]
@@ -52,6 +66,8 @@ public sealed class LeftoverMountTests
         Assert.Null(await ProbeAsync(Mount("directory=/run/volume", "fstype=gfs2")));
         Assert.Null(await ProbeAsync(Mount("directory=/run/volume") with { Earlier = [Mount().Resource] }));
         Assert.Null(await ProbeAsync(Mount("directory=/run/volume") with { IsForeign = true }));
+        string clone = Shell("blkid -p -o value -s UUID disk").Trim();
+        Assert.Null(await ProbeAsync(Mount($"device=UUID={clone}", "directory=/run/volume") with { IsForeign = true }));
         Assert.Null(await StopAsync(Mount()));
         Shell("runs udev; runs sandbox; not grep still log");
 
