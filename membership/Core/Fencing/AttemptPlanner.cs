@@ -79,7 +79,8 @@ internal sealed class AttemptPlanner(
             && state.FindNode(self) is { State: NodeLifeState.Fenced, Evidence: Evidence.FabricCut }
             && level.Devices.Any(device => LostReservations.Registers(state, device)))
         {
-            return null;
+            FenceLevel[] others = [.. usable.Where(other => other.Number != level.Number)];
+            return on || others.Length == 0 ? null : Next(operation, others, now, ownLife);
         }
 
         AttemptAction action = on ? AttemptAction.SwitchOn : AttemptAction.SwitchOff;
