@@ -40,8 +40,8 @@ internal static class FencingProjection
                 : null,
             WorstCaseMs = Ms(plan.WorstCase),
             PauseMs = Ms(plan.Pause),
-            Readiness = Of(readiness.Readiness),
-            Because = DocumentMap.Optional(readiness.Because),
+            Readiness = obstacle is null ? Of(readiness.Readiness) : FenceReadiness.NotReady,
+            Because = DocumentMap.Optional(readiness.Because) ?? obstacle?.Reason,
         };
 
         Contract.FencePlanStep Step(Membership.FencePlanStep step) => new(

@@ -33,6 +33,7 @@ public sealed class PairReadinessTests : IDisposable
         await ShowsAsync(nodes, "/v1/fencing/readiness", remedy);
         await ShowsAsync(nodes, "/v1/nodes/n2", "\"not-ready\"");
         await ShowsAsync(nodes, "/v1/nodes/n2/fence-plan", "n2 would not fail over");
+        await ShowsAsync(nodes, "/v1/nodes/n2/fence-plan", "not-ready");
     }
 
     [Fact]
