@@ -72,6 +72,8 @@ lose_reservation() {
   guest n1 restart_array
   await accepted guest n1 try_write
   await accepted guest n2 try_write
+  guest n1 await_paths
+  guest n2 await_paths
 }
 
 # The agents only check that this is a block device. No driver has its number.

@@ -84,6 +84,10 @@ END
   ln -sfn mapper/mpatha /dev/shared
 }
 
+# mpathpersist registers a key only on the paths that are up.
+await_paths() { [ ! -e /dev/mapper/mpatha ] || await has_both_paths; }
+has_both_paths() { [ "$(multipathd show paths raw format '%t %T' | grep -c 'active ready')" = 2 ]; }
+
 # Prints "accepted" or "refused". Only a reservation conflict (EBADE) is a refusal.
 try_write() {
   local error
