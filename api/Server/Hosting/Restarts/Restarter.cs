@@ -94,7 +94,8 @@ internal sealed partial class Restarter(
 
     private async Task<RestartRefusal?> CheckLevelAsync(Version next)
     {
-        uint level = await _runtime!.ReadAsync((node, _) => node.State.FeatureLevel, CancellationToken.None).ConfigureAwait(false);
+        uint level = await _runtime!.ReadAsync((node, _) => node.State.FeatureLevel, CancellationToken.None)
+            .ConfigureAwait(false);
         return ReleaseFit.Objection(next, level) is { } why
             ? new($"the installed {why}; put the newer release back before this daemon stops")
             : null;

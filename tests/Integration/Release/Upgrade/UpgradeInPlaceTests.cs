@@ -26,7 +26,8 @@ public sealed class UpgradeInPlaceTests
         Assert.Matches("held by ann.*all nodes support", await first.CtlAsync("upgrade", "status"));
         await ChangeAsync(cluster, first, released);
         await ChangeAsync(cluster, first, ProgramSet.Current);
-        Assert.Matches($"^feature level {FeatureLevels.Understood};", await first.CtlAsync("upgrade", "finalize", "--who", "ann"));
+        Assert.Matches(
+            $"^feature level {FeatureLevels.Understood};", await first.CtlAsync("upgrade", "finalize", "--who", "ann"));
 
         await cluster.KeepLocksAsync(first, async () =>
         {
