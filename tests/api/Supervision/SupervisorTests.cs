@@ -293,7 +293,9 @@ public sealed class SupervisorTests
 
         Assert.False(_world.Until(() => N1.RunsAny));
         n3.StopLeaks = false;
-        AssertRunsOn("n1");
+
+        // A node that may run the service claims the copy that it finds, and has not failed.
+        AssertRunsOn(isAllowed ? "n3" : "n1");
         Assert.Empty(_world.Fenced);
     }
 
