@@ -1,4 +1,5 @@
 using Cluster.Integration.Tests.Setup;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Servers;
@@ -79,6 +80,21 @@ public sealed class ServiceTests(SharedServers servers) : IClassFixture<SharedSe
 
         Assert.NotSame(first, await cluster.OnlyServerAsync(IsActive));
         await cluster.N1.RunAsync("clusterctl service stop idle --wait; clusterctl service remove idle");
+    });
+
+    [Fact]
+    public Task LVM_a_bind_mount_and_NFS_move_while_udev_probes_the_devices() => RunAsync(async cluster =>
+    {
+        const string Steps = $"source {ServerRoom.HostFolder}/storage-moves.sh;";
+        await cluster.Room.RunAsync($"cp '{RepositoryLayout.Root}/tests/Integration/Servers/storage-moves.sh' host/");
+        await Task.WhenAll(cluster.ConsentAsync(), cluster.N3.RunAsync($"{Steps} export_folder"));
+        await Task.WhenAll(cluster.N1.RunAsync($"{Steps} prepare; create_volume"), cluster.N2.RunAsync($"{Steps} prepare"));
+        await cluster.N1.RunAsync($"{Steps} define");
+
+        await cluster.N1.ExpectAsync($"{Steps} write_and_move_to n2", "written by n1\n");
+        await cluster.N2.ExpectAsync($"{Steps} write_and_move_to n1", "written by n1 n2\n");
+
+        await cluster.N1.RunAsync("clusterctl service stop files --wait --timeout 200; clusterctl service remove files");
     });
 
     [Fact]

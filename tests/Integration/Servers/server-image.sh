@@ -10,7 +10,7 @@ umask 022
 
 installed=systemd-sysv,udev,dbus,kmod,openssh-server,procps,lvm2,python3
 # What the services of the tests are made of. An emulated CPU would need minutes to install it.
-installed+=,resource-agents,postgresql-15,e2fsprogs,iproute2,psmisc
+installed+=,resource-agents,postgresql-15,e2fsprogs,iproute2,psmisc,nfs-kernel-server
 # For SCSI reservations. Their test starts the daemons.
 installed+=,open-iscsi,multipath-tools,sg3-utils
 offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6 resource-agents)
@@ -65,7 +65,7 @@ configure() {
     ln -s /dev/null "$root/etc/systemd/system/$unit"
   done
   rm -f "$root"/etc/systemd/system/*.wants/{logd,postgresql}.service
-  rm -f "$root"/{etc/systemd/system/*.wants,usr/lib/modules-load.d}/{*iscsi*,multipath*}
+  rm -f "$root"/{etc/systemd/system/*.wants,usr/lib/modules-load.d}/{*iscsi*,multipath*,nfs-*,rpcbind*}
   rm -f "$root/usr/lib/systemd/system-generators/postgresql-generator"
 }
 

@@ -18,7 +18,7 @@ tools=(bash dash coreutils util-linux mount procps grep sed findutils diffutils 
   gfs2-utils ocfs2-tools lvm2 lvm2-lockd mdadm libdlm-dev corosync dlm-controld)
 boot_modules=(virtio_pci virtio_blk virtio_net virtio_console 9pnet_virtio 9p crc32c_generic ext4 overlay configfs dlm)
 module_folders=(fs/{dlm,gfs2,ocfs2,configfs,quota,ext4,jbd2,'mbcache.*',overlayfs,9p,netfs,fscache} net/{9p,core}
-  net/{sctp,'ipv4/udp_tunnel.*','ipv6/ip6_udp_tunnel.*'}
+  net/{sctp,'ipv4/udp_tunnel.*','ipv6/ip6_udp_tunnel.*'} fs/{nfs,nfsd,nfs_common,lockd} net/{sunrpc,dns_resolver}
   block drivers/target drivers/scsi/{'scsi_*','sd_mod.*','sg.*','iscsi_tcp.*','libiscsi*',device_handler}
   drivers/{virtio,md,dax,watchdog,'block/virtio*','char/virtio*','net/virtio*','net/veth.*','net/net_failover*'} crypto lib)
 
