@@ -11,8 +11,16 @@ internal sealed class CountingTime : FakeTimeProvider
     /// <summary>Timers that are not disposed. Delays and timeouts dispose theirs when they end.</summary>
     public int Waiting => _timers.Count;
 
+    /// <summary>By how much new timers fire too early. They wait a millisecond at least.</summary>
+    public TimeSpan? FiresEarlyBy { get; set; }
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
+        if (FiresEarlyBy is { } early)
+        {
+            dueTime = dueTime > early ? dueTime - early : TimeSpan.FromMilliseconds(1);
+        }
+
         ITimer timer = base.CreateTimer(callback, state, dueTime, period);
         _timers[timer] = true;
         return new CountedTimer(timer, this);

@@ -5,6 +5,7 @@ using Cluster.Runtime;
 using Cluster.Runtime.Links;
 using Cluster.Runtime.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Api.Server.Tests;
 
@@ -35,7 +36,7 @@ public sealed class NodeConditionTests
     [Fact]
     public void A_disk_is_slow_from_the_third_slow_sync_until_a_minute_later()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var syncs = new RecentSyncs(time);
         TimeSpan slow = TimeSpan.FromSeconds(1);
         syncs.Add(slow);
@@ -43,7 +44,7 @@ public sealed class NodeConditionTests
         Assert.Equal(TimeSpan.Zero, syncs.Median);
         syncs.Add(slow);
         Assert.Equal(slow, syncs.Median);
-        time.Seconds += 61;
+        time.Advance(TimeSpan.FromSeconds(61));
         Assert.Equal(TimeSpan.Zero, syncs.Median);
     }
 
@@ -77,14 +78,5 @@ public sealed class NodeConditionTests
         }
 
         Assert.Equal(1.08, rate.Measure(), 3);
-    }
-
-    private sealed class ManualTime : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 }

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Cluster.Fencing.Tests;
 
 /// <summary>Which entries of a device's own list are probed and switched for a node.</summary>
@@ -64,7 +66,7 @@ public sealed class ListedPlugTests
     public async Task A_list_that_can_t_be_renewed_is_used_for_three_minutes_and_then_fetched_again()
     {
         var cancellation = TestContext.Current.CancellationToken;
-        var (pdu, clock) = (new Pdu("n1.a"), new SkippingClock());
+        var (pdu, clock) = (new Pdu("n1.a"), new FakeTimeProvider());
         await using var set = new FenceDeviceSet(new FenceAgentRegistry([pdu]), new SecretSource("/"));
         set.Apply([new FenceDevice("pdu", "test", [], new Dictionary<string, string>()) { TargetsListedByDevice = true }]);
         var prober = new PathProber(set, new ProberOptions(), clock);
@@ -74,7 +76,7 @@ public sealed class ListedPlugTests
         pdu.Answer = Task.FromResult(new FenceTargetList([], FenceFailure.Unreachable, "no list"));
         foreach (var refusal in new[] { null, null, "no list" })
         {
-            clock.Minutes++;
+            clock.Advance(TimeSpan.FromMinutes(1));
             await prober.RefreshListsAsync(cancellation);
             Assert.Equal(refusal, (await RequireAsync())?.Detail);
         }
@@ -93,7 +95,7 @@ public sealed class ListedPlugTests
     public async Task A_usable_list_spares_attempts_a_hung_renewal_and_further_refused_logins(bool hangs)
     {
         var cancellation = TestContext.Current.CancellationToken;
-        var (pdu, clock) = (new Pdu("n1.a"), new SkippingClock());
+        var (pdu, clock) = (new Pdu("n1.a"), new FakeTimeProvider());
         await using var set = new FenceDeviceSet(new FenceAgentRegistry([pdu]), new SecretSource("/"));
         set.Apply([new FenceDevice("pdu", "test", [], new Dictionary<string, string>()) { TargetsListedByDevice = true }]);
         var prober = new PathProber(set, new ProberOptions { Deadline = TimeSpan.FromHours(1) }, clock);
@@ -101,23 +103,18 @@ public sealed class ListedPlugTests
         var hung = new TaskCompletionSource<FenceTargetList>();
         var refused = new FenceTargetList([], FenceFailure.Authentication, "refused");
         pdu.Answer = hangs ? hung.Task : Task.FromResult(refused);
-        clock.Minutes++;
+        clock.Advance(TimeSpan.FromMinutes(1));
 
         for (int attempt = 0; attempt < 2; attempt++)
         {
-            Assert.Null(await prober.RequireListAsync("pdu", "n1", TimeSpan.FromHours(1), cancellation)
-                .WaitAsync(TimeSpan.FromSeconds(30), cancellation));
+            var required = prober.RequireListAsync("pdu", "n1", TimeSpan.FromHours(1), cancellation);
+            clock.Advance(TimeSpan.FromSeconds(hangs ? 1 : 0));
+            Assert.Null(await Eventually.Ends(required, "the list at hand"));
+            await Eventually.Holds(() => pdu.Lists > 1, "the renewal to begin");
         }
 
-        Assert.InRange(pdu.Lists, 1, 2);
+        Assert.Equal(2, pdu.Lists);
         hung.SetResult(refused);
-    }
-
-    private sealed class SkippingClock : TimeProvider
-    {
-        public int Minutes { get; set; }
-
-        public override long GetTimestamp() => base.GetTimestamp() + (Minutes * 60 * TimestampFrequency);
     }
 
     private sealed class Pdu(string listed) : IFenceAgentFactory, IFenceAgent

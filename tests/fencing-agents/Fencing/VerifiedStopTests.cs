@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Cluster.Fencing.Tests;
 
 /// <summary>Retries of a level in which a hypervisor stopped the machine and another device failed.</summary>
@@ -43,26 +45,17 @@ public sealed class VerifiedStopTests
     [Fact]
     public void A_stop_covers_its_target_and_plugs_for_ten_minutes()
     {
-        var clock = new Clock();
+        var clock = new FakeTimeProvider();
         var stops = new VerifiedStops(clock);
         var order = new FenceRequest("n1", FenceAction.Off, TimeSpan.FromSeconds(1)) { Operation = 7, Plugs = ["a"] };
         stops.Remember(order);
 
-        clock.Seconds = 599;
+        clock.Advance(TimeSpan.FromSeconds(599));
         Assert.True(stops.Covers(order));
         Assert.False(stops.Covers(order with { Plugs = ["b"] }));
         Assert.False(stops.Covers(order with { Target = "n2" }));
-        clock.Seconds = 600;
+        clock.Advance(TimeSpan.FromSeconds(1));
         Assert.False(stops.Covers(order));
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 
     private sealed class Rack : IFenceAgentFactory

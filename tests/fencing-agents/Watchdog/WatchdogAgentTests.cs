@@ -56,8 +56,9 @@ public sealed class WatchdogAgentTests
     [Fact]
     public async Task A_timer_that_fires_early_does_not_shorten_the_wait()
     {
-        var early = new EarlyTime(_time, TimeSpan.FromSeconds(2));
-        Task<FenceResult> off = new WatchdogAgent(new WatchdogOptions(TimeSpan.FromSeconds(1)), early).ExecuteAsync(Off(s_known), CancellationToken.None);
+        _time.FiresEarlyBy = TimeSpan.FromSeconds(2);
+        Task<FenceResult> off = new WatchdogAgent(new WatchdogOptions(TimeSpan.FromSeconds(1)), _time)
+            .ExecuteAsync(Off(s_known), CancellationToken.None);
 
         for (TimeSpan passed = TimeSpan.Zero; passed < s_wait - TimeSpan.FromMilliseconds(500); passed += TimeSpan.FromMilliseconds(500))
         {
@@ -183,15 +184,4 @@ public sealed class WatchdogAgentTests
             return task.IsCompleted;
         },
         "the agent to end its wait");
-
-    /// <summary>A clock whose timers fire too early.</summary>
-    private sealed class EarlyTime(TimeProvider time, TimeSpan by) : TimeProvider
-    {
-        public override long TimestampFrequency => time.TimestampFrequency;
-
-        public override long GetTimestamp() => time.GetTimestamp();
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            time.CreateTimer(callback, state, dueTime > by ? dueTime - by : TimeSpan.FromMilliseconds(1), period);
-    }
 }

@@ -72,7 +72,7 @@ public sealed class NotReadyWatchTests : StandInCluster
     private async Task<List<bool>> LookAsync(int times)
     {
         List<bool> overdue = [];
-        for (; overdue.Count < times; Time.Seconds += 15)
+        for (; overdue.Count < times; Time.Advance(TimeSpan.FromSeconds(15)))
         {
             IReadOnlyList<KubeNode> nodes = await KubeNode.ListAsync(Api);
             Worker worker = new(1, "n1", 10, nodes[0].BootId, []);

@@ -76,12 +76,12 @@ public sealed class ReleaseAttemptTests : StandInCluster
         Contact.Failed();
         foreach (int second in (int[])[30, 59, 100, 129])
         {
-            Time.Seconds = second;
+            Time.SetUtcNow(Time.Start.AddSeconds(second));
             Assert.Equal([Delayed], await ReleaseAsync(owed));
         }
 
         AssertUntouched();
-        Time.Seconds++;
+        Time.Advance(TimeSpan.FromSeconds(1));
         Assert.Contains(PodsDeleted, await ReleaseAsync(owed));
     }
 

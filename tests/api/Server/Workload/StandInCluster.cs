@@ -4,6 +4,7 @@ using Cluster.Fencing.Kubernetes;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Tests.KubernetesSimulator;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Api.Server.Tests.Workload;
 
@@ -25,7 +26,7 @@ public abstract class StandInCluster : IAsyncLifetime
 
     protected KubeApi Api => _connection.Begin(Eventually.Deadline, TestContext.Current.CancellationToken);
 
-    private protected SecondsClock Time { get; } = new();
+    private protected FakeTimeProvider Time { get; } = new();
 
     private protected ApiContact Contact { get; }
 
@@ -64,14 +65,5 @@ public abstract class StandInCluster : IAsyncLifetime
         var (last, _) = await new ReleaseAttempt(Api, owed, Contact, (step, _) => steps.Add(step))
             .RunAsync(owed.NodeName, earlierBoot);
         return [.. steps, last];
-    }
-
-    private protected sealed class SecondsClock : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 }

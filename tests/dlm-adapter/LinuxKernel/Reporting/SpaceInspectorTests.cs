@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cluster.Locks.Inspection;
 using Cluster.Locks.LinuxKernel.Reporting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Locks.LinuxKernel.Tests;
 
@@ -167,7 +168,7 @@ public sealed class SpaceInspectorTests : IDisposable
     {
         const string Resource = "rsb 00000000a1 0 0 0 0 0 0 1 str r\nlkb 1f 0 0 700 0 0 0 2 3 -1 0 0 0 0 1 0\n";
         Write("large", string.Concat(Enumerable.Repeat(Resource, 3 * KernelLockReader.SmallTable)));
-        SteppingTime time = new();
+        FakeTimeProvider time = new() { AutoAdvanceAmount = TimeSpan.FromMilliseconds(1) };
         KernelLockReader reader = new(_root["large"], time);
 
         KernelLockTable first = reader.Read();
@@ -175,7 +176,7 @@ public sealed class SpaceInspectorTests : IDisposable
         Assert.InRange(first.Resources.Count, KernelLockReader.SmallTable, KernelLockReader.SmallTable + 400);
         Assert.Contains($"after the first {first.Resources.Count}", first.Omitted, StringComparison.Ordinal);
         Assert.Same(first, reader.Read());
-        time.Milliseconds += 10_000;
+        time.Advance(TimeSpan.FromSeconds(10));
         Assert.NotSame(first, reader.Read());
     }
 
@@ -200,15 +201,5 @@ public sealed class SpaceInspectorTests : IDisposable
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_root[path])!);
         File.WriteAllText(_root[path], text);
-    }
-
-    /// <summary>Each reading takes a millisecond.</summary>
-    private sealed class SteppingTime : TimeProvider
-    {
-        public long Milliseconds { get; set; }
-
-        public override long TimestampFrequency => 1000;
-
-        public override long GetTimestamp() => Milliseconds++;
     }
 }
