@@ -34,10 +34,9 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
     public void Stalled(MonotonicTime now) => _lookedAt = now;
 
     /// <param name="now">The time.</param>
-    /// <param name="wallClockMs">For people.</param>
     /// <param name="isCurrent">Whether this node has quorum, and reports can be committed.</param>
     /// <param name="leads">Whether it is the leader.</param>
-    public void Tick(MonotonicTime now, long wallClockMs, bool isCurrent, bool leads)
+    public void Tick(MonotonicTime now, bool isCurrent, bool leads)
     {
         if (now < _lookedAt + s_interval || state.FeatureLevel < FeatureLevels.Tolerance)
         {
@@ -55,13 +54,13 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
 
         if (due.Count > 0 && (_turn ??= new PenaltyTurn()).TryTake(penalties, now))
         {
-            penalties.ResolveCut(losers, now, wallClockMs);
+            penalties.ResolveCut(losers, now);
 
             // Nothing milder takes a kernel out of its lock space.
             foreach (CutLink link in due.Where(link => link.Group.IsKernelHeld).DistinctBy(link => link.Loser.Node))
             {
                 string reason = $"in lock space {link.Group.KernelLockSpace}, its kernel is cut off from {link.Peer.NodeName}";
-                penalties.Fence(link.Loser, reason, now, wallClockMs);
+                penalties.Fence(link.Loser, reason, now);
             }
         }
     }

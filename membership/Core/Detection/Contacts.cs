@@ -106,7 +106,7 @@ internal sealed class Contacts
         /// <summary>The life whose end this leader has proposed: it grants it nothing more.</summary>
         public Incarnation Condemned { get; set; }
 
-        public MonotonicTime ProposeAgainAt { get; set; } = MonotonicTime.DistantPast;
+        public Proposal? Verdict { get; set; }
 
         /// <summary>The newest announcement of a restart, by log index, and when this leader first saw it.</summary>
         public (ulong Index, MonotonicTime SeenAt) Restart { get; set; }

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -9,11 +8,12 @@ namespace Cluster.Membership;
 /// a reboot: the join came from a copy of the machine, and must not be accepted when the original falls silent later.
 /// </summary>
 internal sealed class CopyWatch(
-    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
+    SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
 {
+    private readonly Proposal _proposal = new(log);
     private readonly SortedDictionary<NodeId, (Incarnation Incarnation, MonotonicTime Since)> _claimed = [];
 
-    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    public void Tick(MonotonicTime now, Incarnation ownLife)
     {
         if (!grantor.MayGrant(now))
         {
@@ -40,14 +40,7 @@ internal sealed class CopyWatch(
             {
                 _claimed[node.Id] = (node.Incarnation, now);
                 NodeCopied copied = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value };
-                Command command = new()
-                {
-                    AtUnixMs = wallClockMs,
-                    Proposer = self.Value,
-                    RequiredLevel = FeatureLevels.EarnedEvidence,
-                    NodeCopied = copied,
-                };
-                log.TryPropose(command.ToByteArray(), now, out _);
+                _proposal.Propose(new Command { RequiredLevel = FeatureLevels.EarnedEvidence, NodeCopied = copied }, now);
             }
         }
     }

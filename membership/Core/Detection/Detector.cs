@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -28,7 +27,6 @@ internal sealed class Detector(
     /// <summary>A request for a lease that is late by so many heartbeats is no longer a message that took its time.</summary>
     private const int BeatsOfSilence = 2;
 
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private readonly NodeMap<Silence> _silences = new();
     private readonly Witnesses _witnesses = new(self, settings, state, contacts);
     private MonotonicTime? _countedUntil;
@@ -41,12 +39,11 @@ internal sealed class Detector(
 
     /// <param name="now">The time.</param>
     /// <param name="leaderSpokeAt">When this node last had a heartbeat from a leader.</param>
-    /// <param name="wallClockMs">For people.</param>
     /// <param name="ownLife">This process's life as a member. A life of this node that is not it belonged to a daemon that is gone, and is watched like
     /// any other: nobody else would, while this node leads.</param>
     /// <param name="messages">Takes the probes.</param>
     public void Tick(
-        MonotonicTime now, MonotonicTime leaderSpokeAt, long wallClockMs, Incarnation ownLife, List<PeerMessage> messages)
+        MonotonicTime now, MonotonicTime leaderSpokeAt, Incarnation ownLife, List<PeerMessage> messages)
     {
         allowances.WatchQuorum(leaderSpokeAt, now);
         if (!grantor.MayGrant(now))
@@ -76,7 +73,7 @@ internal sealed class Detector(
 
             if (node.State == NodeLifeState.Up && node.Incarnation != ownLife)
             {
-                Watch(node, passed, now, wallClockMs, messages);
+                Watch(node, passed, now, messages);
                 allHeard &= now - contacts.Of(node.Id).LastHeard < settings.Timing.LeaseRenewal + (BeatsOfSilence * settings.Timing.HeartbeatInterval);
             }
             else if (node.IsSuspect)
@@ -84,7 +81,7 @@ internal sealed class Detector(
                 // This leader was elected before its return was committed.
                 Contacts.Contact own = contacts.Of(self);
                 own.Asked(SilenceCause.Unknown, now);
-                ReporterOf(node, own).NoticeReturn(node, own, now, wallClockMs);
+                ReporterOf(node, own).NoticeReturn(node, own, now);
             }
         }
 
@@ -131,7 +128,7 @@ internal sealed class Detector(
             ? silence.Allowance
             : SilenceAllowance.Of(node, state, settings.Timing.Tolerance);
 
-    private void Watch(NodeRecord node, TimeSpan passed, MonotonicTime now, long wallClockMs, List<PeerMessage> messages)
+    private void Watch(NodeRecord node, TimeSpan passed, MonotonicTime now, List<PeerMessage> messages)
     {
         Contacts.Contact contact = contacts.Of(node.Id);
         MonotonicTime tenure = log.Status.LeaderSince;
@@ -160,7 +157,7 @@ internal sealed class Detector(
         {
             if (now > leaseOver)
             {
-                Declare(node, contact, $"to be fenced: {wanted.Reason}", leaseOver, now, wallClockMs);
+                Declare(node, contact, $"to be fenced: {wanted.Reason}", leaseOver, now);
             }
 
             return;
@@ -169,7 +166,7 @@ internal sealed class Detector(
         reporter.WatchCut(contact, passed, now);
         if (contact.Condemned != node.Incarnation)
         {
-            reporter.NoticeReturn(node, contact, now, wallClockMs);
+            reporter.NoticeReturn(node, contact, now);
         }
 
         if (silence.Allowance.Kind == AllowanceKind.ColdStart)
@@ -198,11 +195,11 @@ internal sealed class Detector(
         if (isUsedUp && now - contact.ReachedByOthers > settings.Timing.LeaseBound)
         {
             string reason = $"silent for {Unheard(node, now).TotalMilliseconds:0} ms, {Finding(node, silence.Allowance)}";
-            Declare(node, contact, reason, leaseOver, now, wallClockMs);
+            Declare(node, contact, reason, leaseOver, now);
         }
         else
         {
-            reporter.Suspect(node, silence, now, wallClockMs);
+            reporter.Suspect(node, silence, now);
         }
     }
 
@@ -226,7 +223,7 @@ internal sealed class Detector(
         {
             TimeSpan gap = log.Status.LeaderSince - (contacts.HeardAt(node.Id, node.Incarnation) ?? MonotonicTime.DistantPast);
             bool wasElection = !node.IsSuspect && gap > TimeSpan.Zero && gap < allowances.LongestElection;
-            contact.Reporter = new SuspicionReporter(self, settings, state, log, wasElection ? gap : TimeSpan.Zero);
+            contact.Reporter = new SuspicionReporter(settings, state, log, wasElection ? gap : TimeSpan.Zero);
         }
 
         return contact.Reporter;
@@ -284,18 +281,16 @@ internal sealed class Detector(
     /// Proposed by the leader itself and never forwarded: the arithmetic above holds for its own tenure only. From here on it grants nothing to this
     /// life; a successor grants nothing before it has applied everything this leader left (<see cref="LeaseGrantor.MayGrant"/>).
     /// </summary>
-    private void Declare(
-        NodeRecord node, Contacts.Contact contact, string reason, MonotonicTime leaseOver, MonotonicTime now, long wallClockMs)
+    private void Declare(NodeRecord node, Contacts.Contact contact, string reason, MonotonicTime leaseOver, MonotonicTime now)
     {
-        if ((contact.Condemned == node.Incarnation && now < contact.ProposeAgainAt) || ++_verdicts > MaxVerdictsInALook)
+        Proposal verdict = contact.Verdict ??= new Proposal(log);
+        if ((contact.Condemned == node.Incarnation && !verdict.IsDue(now)) || ++_verdicts > MaxVerdictsInALook)
         {
             return;
         }
 
         Command command = new()
         {
-            AtUnixMs = wallClockMs,
-            Proposer = self.Value,
             NodeDown = new NodeDown
             {
                 Node = node.Id.Value,
@@ -308,11 +303,10 @@ internal sealed class Detector(
                     : 0,
             },
         };
-        if (log.TryPropose(command.ToByteArray(), now, out _))
+        if (verdict.TryPropose(command, now))
         {
             // A refused proposal (too much is uncommitted) condemns nobody: a node that speaks again would get no lease, and never be declared down either.
             contact.Condemned = node.Incarnation;
-            contact.ProposeAgainAt = now + s_proposeAgain;
         }
     }
 }

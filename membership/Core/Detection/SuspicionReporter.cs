@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -8,12 +7,11 @@ namespace Cluster.Membership;
 /// Commits the suspicions and near misses of one incarnation, during one tenure. Neither a lease nor a verdict waits for these
 /// entries. They are proposed one at a time and never forwarded, so the log has them in the order of what happened.
 /// </summary>
-/// <param name="self">The leader.</param>
 /// <param name="settings">The settings.</param>
 /// <param name="state">The state.</param>
 /// <param name="log">The engine.</param>
 /// <param name="election">The election that a silent former leader caused. It is reported, though it does not count.</param>
-internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, TimeSpan election)
+internal sealed class SuspicionReporter(SettingsInForce settings, ClusterState state, DutyLog log, TimeSpan election)
 {
     /// <summary>After so many silences in a row, short ones are reported only once in <see cref="s_pace"/>.</summary>
     private const int Burst = 32;
@@ -22,10 +20,10 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
     private const int HandoverBounds = 4;
 
     private static readonly TimeSpan s_pace = TimeSpan.FromSeconds(10);
+    private readonly Proposal _proposal = new(log);
     private TimeSpan _election = election;
     private MonotonicTime _pacedUntil = MonotonicTime.DistantPast;
     private MonotonicTime _askedAt = MonotonicTime.DistantPast;
-    private LogIndex _proposed;
     private NearMiss? _nearMiss;
     private bool _isCutLasting;
 
@@ -61,7 +59,7 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
     }
 
     /// <summary>The node's lease has expired.</summary>
-    public void Suspect(NodeRecord node, Silence silence, MonotonicTime now, long wallClockMs)
+    public void Suspect(NodeRecord node, Silence silence, MonotonicTime now)
     {
         bool isDue = HasBudget(now) || silence.Length > silence.Tolerance / 2;
         bool isAwaited = silence.Tolerance > TimeSpan.Zero || silence.Allowance.Kind == AllowanceKind.Kubelet;
@@ -74,12 +72,12 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
                 Incarnation = node.Incarnation.Value,
                 SilentMs = (long)(length + _election).TotalMilliseconds,
             };
-            Propose(new Command { NodeSuspect = suspect }, now, wallClockMs);
+            Propose(new Command { NodeSuspect = suspect }, now);
         }
     }
 
     /// <summary>Ends the suspicion, and records the near miss, if the node has asked for its lease or its cut lasts.</summary>
-    public void NoticeReturn(NodeRecord node, Contacts.Contact contact, MonotonicTime now, long wallClockMs)
+    public void NoticeReturn(NodeRecord node, Contacts.Contact contact, MonotonicTime now)
     {
         // A report that the node has stopped is void as soon as any member reaches it.
         bool isRefuted = node.IsReportedStopped && now - contact.AliveAt < settings.Timing.Lease / 2;
@@ -97,7 +95,7 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
         {
             _nearMiss?.Cause = contact.Cause;
             NodeReturn back = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value, NearMiss = _nearMiss };
-            if (!Propose(new Command { NodeReturn = back }, now, wallClockMs))
+            if (!Propose(new Command { NodeReturn = back }, now))
             {
                 return;
             }
@@ -108,17 +106,15 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
         (_askedAt, _nearMiss, contact.Cause) = (contact.AskedAt, null, SilenceCause.Unknown);
     }
 
-    private bool MayPropose => state.FeatureLevel >= FeatureLevels.Tolerance && state.AppliedIndex >= _proposed;
+    private bool MayPropose => state.FeatureLevel >= FeatureLevels.Tolerance && state.AppliedIndex >= _proposal.Index;
 
     private static bool IsLongest(NearMiss miss, NodeRecord node) => node.NearMisses.All(each => each.SilentMs < miss.SilentMs);
 
     private bool HasBudget(MonotonicTime now) => _pacedUntil < now + (Burst * s_pace);
 
-    private bool Propose(Command command, MonotonicTime now, long wallClockMs)
+    private bool Propose(Command command, MonotonicTime now)
     {
-        (command.AtUnixMs, command.Proposer, command.RequiredLevel) = (wallClockMs, self.Value, FeatureLevels.Tolerance);
-        bool isProposed = log.TryPropose(command.ToByteArray(), now, out LogIndex index);
-        _proposed = isProposed ? index : _proposed;
-        return isProposed;
+        command.RequiredLevel = FeatureLevels.Tolerance;
+        return _proposal.TryPropose(command, now);
     }
 }

@@ -1,4 +1,6 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -7,8 +9,11 @@ namespace Cluster.Membership;
 /// engine is driven (ticks, messages, writes) stays with <see cref="ClusterNode"/>. See <see cref="IReplicatedLog"/> for each
 /// member's contract.
 /// </summary>
-internal sealed class DutyLog(IReplicatedLog log)
+internal sealed class DutyLog(NodeId self, IReplicatedLog log)
 {
+    /// <summary>Unix milliseconds, as of the last tick. No lease and no evidence depends on it.</summary>
+    public long WallClockMs { get; set; }
+
     public ReplicatedLogStatus Status => log.Status;
 
     public ClusterConfiguration Configuration => log.Configuration;
@@ -23,6 +28,13 @@ internal sealed class DutyLog(IReplicatedLog log)
     public bool HasLostLog(NodeId node) => log.HasLostLog(node);
 
     public bool IsCaughtUp(NodeId learner) => log.IsCaughtUp(learner);
+
+    /// <summary>Notes in a command who proposes it and when, and returns it as the payload of an entry.</summary>
+    public byte[] Stamp(Command command)
+    {
+        (command.Proposer, command.AtUnixMs) = (self.Value, WallClockMs);
+        return command.ToByteArray();
+    }
 
     public bool TryPropose(ReadOnlyMemory<byte> payload, MonotonicTime now, out LogIndex index) =>
         log.TryPropose(payload, now, out index);

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -9,24 +8,16 @@ namespace Cluster.Membership;
 /// phase again, so a timeout is never early.
 /// </summary>
 internal sealed class DrillSteward(
-    NodeId self,
-    SettingsInForce settings,
-    ClusterState state,
-    DutyLog log,
-    Contacts contacts,
-    LeaseGrantor grantor,
-    TimeSpan releaseWait)
+    SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor, TimeSpan releaseWait)
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
-
     /// <summary>Room for an election and for a lost executor's report.</summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(30);
 
+    private readonly Proposal _proposal = new(log);
     private (ulong Drill, DrillPhase Phase, Term Term) _watched;
     private MonotonicTime _since;
-    private MonotonicTime _proposeAgainAt;
 
-    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    public void Tick(MonotonicTime now, Incarnation ownLife)
     {
         if (state.Drills.Running is not { } drill || !grantor.MayGrant(now))
         {
@@ -36,20 +27,13 @@ internal sealed class DrillSteward(
         if (_watched != (drill.Id, drill.Phase, log.Status.Term))
         {
             _watched = (drill.Id, drill.Phase, log.Status.Term);
-            _since = _proposeAgainAt = now;
+            _since = now;
+            _proposal.RepeatAt(now);
         }
 
-        if (now >= _proposeAgainAt && StepOf(drill, state.FindNode(new NodeId(drill.Request.Node))!, now, ownLife) is { } step)
+        if (_proposal.IsDue(now) && StepOf(drill, state.FindNode(new NodeId(drill.Request.Node))!, now, ownLife) is { } step)
         {
-            _proposeAgainAt = now + s_proposeAgain;
-            Command command = new()
-            {
-                AtUnixMs = wallClockMs,
-                Proposer = self.Value,
-                RequiredLevel = FeatureLevels.EarnedEvidence,
-                DrillStep = step,
-            };
-            log.TryPropose(command.ToByteArray(), now, out _);
+            _proposal.Propose(new Command { RequiredLevel = FeatureLevels.EarnedEvidence, DrillStep = step }, now);
         }
     }
 

@@ -3,7 +3,7 @@ using Cluster.Consensus;
 namespace Cluster.Membership;
 
 /// <summary>What a leader keeps of one open fence operation during its tenure.</summary>
-internal sealed class FenceCare
+internal sealed class FenceCare(DutyLog log)
 {
     /// <summary>How many attempts were seen to begin.</summary>
     public uint Begun { get; set; }
@@ -15,5 +15,5 @@ internal sealed class FenceCare
 
     public MonotonicTime NextAt { get; set; }
 
-    public MonotonicTime ProposeAgainAt { get; set; } = MonotonicTime.DistantPast;
+    public Proposal Proposal { get; } = new(log);
 }

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -9,7 +8,6 @@ namespace Cluster.Membership;
 /// majority goes with them. What it holds back stands in the ledger, with the reason, and goes on when the reason is gone or an operator says so.
 /// </summary>
 internal sealed class FenceGovernor(
-    NodeId self,
     MembershipOptions options,
     SettingsInForce settings,
     ClusterState state,
@@ -18,33 +16,31 @@ internal sealed class FenceGovernor(
     TwoNodeStandoff standoff,
     KubeletWatch kubelets)
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
-
     private readonly FenceWindow _window = new(state);
     private readonly SortedDictionary<ulong, MonotonicTime> _postponed = [];
-    private readonly SortedDictionary<(ulong Operation, bool Release), MonotonicTime> _proposeAgainAt = [];
+    private readonly SortedDictionary<(ulong Operation, bool Release), Proposal> _holds = [];
     private readonly SortedSet<ulong> _heldByMe = [];
-    private MonotonicTime _passAgainAt = MonotonicTime.DistantPast;
+    private readonly Proposal _passing = new(log);
 
     /// <summary>A new tenure begins.</summary>
     public void Reset()
     {
         _window.Reset();
         _postponed.Clear();
-        _proposeAgainAt.Clear();
+        _holds.Clear();
         _heldByMe.Clear();
-        _passAgainAt = MonotonicTime.DistantPast;
+        _passing.Reset();
     }
 
     /// <summary>Lets what began long enough ago count no more.</summary>
-    public void Tick(MonotonicTime now, long wallClockMs)
+    public void Tick(MonotonicTime now)
     {
         _window.Tick(now);
         ulong passed = _window.PassedThrough(now);
-        if (passed != 0 && now >= _passAgainAt)
+        if (passed != 0 && _passing.IsDue(now))
         {
-            _passAgainAt = now + s_proposeAgain;
-            Propose(new Command { FenceWindowPassed = new FenceWindowPassed { Through = passed } }, now, wallClockMs);
+            FenceWindowPassed window = new() { Through = passed };
+            _passing.Propose(new Command { RequiredLevel = FeatureLevels.Fencing, FenceWindowPassed = window }, now);
         }
 
         if (_postponed.Count == 0)
@@ -62,8 +58,7 @@ internal sealed class FenceGovernor(
     /// <param name="operation">The operation.</param>
     /// <param name="canGoOnWithout">Whether this leader goes on without the target though the majority needs it: one of two nodes.</param>
     /// <param name="now">The time.</param>
-    /// <param name="wallClockMs">The wall clock, for people.</param>
-    public bool Allows(FenceOperation operation, bool canGoOnWithout, MonotonicTime now, long wallClockMs)
+    public bool Allows(FenceOperation operation, bool canGoOnWithout, MonotonicTime now)
     {
         (HoldCause cause, string detail) = CauseOf(operation, canGoOnWithout, now);
         if (cause is not (HoldCause.Quorum or HoldCause.TwoNode))
@@ -90,7 +85,7 @@ internal sealed class FenceGovernor(
         {
             if (cause != operation.Hold)
             {
-                Propose(operation, new FenceHold { Operation = operation.Id.Value, Cause = operation.Hold, Released = true, Detail = "the limit no longer applies" }, now, wallClockMs);
+                Propose(operation, new FenceHold { Operation = operation.Id.Value, Cause = operation.Hold, Released = true, Detail = "the limit no longer applies" }, now);
             }
 
             return false;
@@ -104,7 +99,7 @@ internal sealed class FenceGovernor(
         if (cause is HoldCause.Window or HoldCause.Attempts or HoldCause.Kubelet || IsPostponedForLong(operation, now))
         {
             _heldByMe.Add(operation.Id.Value);
-            Propose(operation, new FenceHold { Operation = operation.Id.Value, Cause = cause, Detail = detail }, now, wallClockMs);
+            Propose(operation, new FenceHold { Operation = operation.Id.Value, Cause = cause, Detail = detail }, now);
         }
 
         return false;
@@ -203,21 +198,13 @@ internal sealed class FenceGovernor(
     private bool IsPostponedForLong(FenceOperation operation, MonotonicTime now) =>
         now >= _postponed[operation.Id.Value] + settings.Fencing.AttemptDeadline;
 
-    private void Propose(FenceOperation operation, FenceHold hold, MonotonicTime now, long wallClockMs)
+    private void Propose(FenceOperation operation, FenceHold hold, MonotonicTime now)
     {
         (ulong Operation, bool Release) what = (operation.Id.Value, hold.Released);
-        if (now >= _proposeAgainAt.GetValueOrDefault(what, MonotonicTime.DistantPast))
+        Proposal proposal = _holds.GetValueOrDefault(what) ?? (_holds[what] = new Proposal(log));
+        if (proposal.IsDue(now))
         {
-            _proposeAgainAt[what] = now + s_proposeAgain;
-            Propose(new Command { FenceHold = hold }, now, wallClockMs);
+            proposal.Propose(new Command { RequiredLevel = FeatureLevels.Fencing, FenceHold = hold }, now);
         }
-    }
-
-    private void Propose(Command command, MonotonicTime now, long wallClockMs)
-    {
-        command.AtUnixMs = wallClockMs;
-        command.Proposer = self.Value;
-        command.RequiredLevel = FeatureLevels.Fencing;
-        log.TryPropose(command.ToByteArray(), now, out _);
     }
 }

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -24,7 +23,6 @@ internal sealed class FenceSupervisor(
     WorkloadSteward workloads,
     LateSwitchOffs lateSwitchOffs)
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private readonly SortedDictionary<ulong, FenceCare> _cares = [];
     private readonly SortedSet<NodeId> _postponed = [];
@@ -35,7 +33,7 @@ internal sealed class FenceSupervisor(
     /// <summary>Takes orders before they are committed: only for the mistake that does so.</summary>
     public List<FenceOrder>? Ahead { get; set; }
 
-    private FenceGovernor Governor => _governor ??= new(self, options, settings, state, log, guard, standoff, kubelets);
+    private FenceGovernor Governor => _governor ??= new(options, settings, state, log, guard, standoff, kubelets);
 
     /// <summary>A new tenure begins.</summary>
     public void Reset()
@@ -52,7 +50,7 @@ internal sealed class FenceSupervisor(
     /// <summary>Whether this leader may give up leading because its own node is to be fenced: another is there that is not to be fenced too.</summary>
     public bool HasSuccessor(MonotonicTime now) => _abdication.HasSuccessor(now);
 
-    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    public void Tick(MonotonicTime now, Incarnation ownLife)
     {
         if (!grantor.MayGrant(now))
         {
@@ -77,14 +75,14 @@ internal sealed class FenceSupervisor(
             guard.MarkAtWork(peer, now);
         }
 
-        Governor.Tick(now, wallClockMs);
+        Governor.Tick(now);
         bool mayFence = grantor.MayFence(now);
         foreach (FenceOperation operation in state.OpenOperations)
         {
             // While nodes are missing from an assembly only an operator starts fencing: see Assembly.
             if ((mayFence || operation.IsAskedFor || assembly.MayHaveSwitchedOff(operation, now)) && !standoff.Owns(operation))
             {
-                Consider(operation, now, wallClockMs, ownLife);
+                Consider(operation, now, ownLife);
             }
         }
     }
@@ -101,7 +99,7 @@ internal sealed class FenceSupervisor(
 
         if (!_cares.TryGetValue(operation.Id.Value, out FenceCare? care))
         {
-            care = new FenceCare { NextAt = now };
+            care = new FenceCare(log) { NextAt = now };
             _cares.Add(operation.Id.Value, care);
         }
 
@@ -122,13 +120,13 @@ internal sealed class FenceSupervisor(
         if (operation.Running is { } running)
         {
             // An executor that left, or is believed dead, may have an agent that acts until its time is over.
-            return !IsOverdue(running, care, now) || now < care.ProposeAgainAt;
+            return !IsOverdue(running, care, now) || !care.Proposal.IsDue(now);
         }
 
-        return now < care.ProposeAgainAt && operation.Hold == HoldCause.None;
+        return !care.Proposal.IsDue(now) && operation.Hold == HoldCause.None;
     }
 
-    private void Consider(FenceOperation operation, MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    private void Consider(FenceOperation operation, MonotonicTime now, Incarnation ownLife)
     {
         bool letsIn = operation.Kind == FenceKind.On;
         if ((state.FindNode(operation.Node)!.State == NodeLifeState.Up && !letsIn) || !_cares.TryGetValue(operation.Id.Value, out FenceCare? care))
@@ -137,7 +135,7 @@ internal sealed class FenceSupervisor(
         }
 
         bool lost = operation.Running is { } running && IsLost(running, care, now);
-        if ((operation.Running is not null && !lost) || now < care.NextAt || now < care.ProposeAgainAt)
+        if ((operation.Running is not null && !lost) || now < care.NextAt || !care.Proposal.IsDue(now))
         {
             return;
         }
@@ -145,11 +143,11 @@ internal sealed class FenceSupervisor(
         IReadOnlyList<FenceLevel> levels = planner.LevelsFor(operation);
         if (lost && (levels.Count == 0 || operation.Hold != HoldCause.None || (letsIn && state.IsOvertaken(operation))))
         {
-            EndLost(operation, care, now, wallClockMs);
+            EndLost(operation, care, now);
         }
         else if (levels.Count > 0 && !(letsIn && state.IsOvertaken(operation)))
         {
-            Start(operation, levels, care, now, wallClockMs, ownLife);
+            Start(operation, levels, care, now, ownLife);
         }
     }
 
@@ -161,7 +159,7 @@ internal sealed class FenceSupervisor(
         {
             care.Begun = begun;
             care.BegunAt = now;
-            care.ProposeAgainAt = MonotonicTime.DistantPast;
+            care.Proposal.Reset();
         }
 
         if (operation.Running is null && begun != care.Ended)
@@ -205,12 +203,7 @@ internal sealed class FenceSupervisor(
         state.OpenUnfencing(operation.Node) is not null || lateUnfencing.MayStillLetIn(operation.Node, now);
 
     private void Start(
-        FenceOperation operation,
-        IReadOnlyList<FenceLevel> levels,
-        FenceCare care,
-        MonotonicTime now,
-        long wallClockMs,
-        Incarnation ownLife)
+        FenceOperation operation, IReadOnlyList<FenceLevel> levels, FenceCare care, MonotonicTime now, Incarnation ownLife)
     {
         bool on = operation.Phase == FencePhase.SwitchingOn;
         if (on && operation.Kind == FenceKind.Reboot && workloads.KeepsOff(operation.Node, now))
@@ -235,7 +228,7 @@ internal sealed class FenceSupervisor(
 
         if (planner.Next(operation, levels, now, ownLife) is not { } start)
         {
-            EndLost(operation, care, now, wallClockMs);
+            EndLost(operation, care, now);
             if (!on && operation.Node == self && !Governor.WaitsUnderAnybody(operation))
             {
                 _abdication.Tick(now);
@@ -245,11 +238,11 @@ internal sealed class FenceSupervisor(
         }
 
         bool canGoOnAlone = !on && standoff.CanGoOnWithout(operation.Node, ownLife) && !_ownSwitchOff.Delays(operation, now);
-        if (!on && !Governor.Allows(operation, canGoOnAlone, now, wallClockMs))
+        if (!on && !Governor.Allows(operation, canGoOnAlone, now))
         {
             if (Governor.HoldsBack(operation))
             {
-                EndLost(operation, care, now, wallClockMs);
+                EndLost(operation, care, now);
             }
 
             if (Governor.NeedsMajority(operation))
@@ -264,7 +257,6 @@ internal sealed class FenceSupervisor(
             return;
         }
 
-        care.ProposeAgainAt = now + s_proposeAgain;
         if (!on)
         {
             guard.MarkAtWork(operation.Node, now);
@@ -272,7 +264,7 @@ internal sealed class FenceSupervisor(
 
         MonotonicTime heard = MonotonicTime.Max(log.HeardAt(operation.Node), log.Status.LeaderSince);
         start.TargetIsSilent = !on && operation.Node != self && now >= heard + (settings.Timing.Lease / 2);
-        Propose(new Command { FenceAttemptStart = start }, now, wallClockMs);
+        care.Proposal.Propose(new Command { FenceAttemptStart = start }, now);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.ActBeforeCommit) && start.Executor == self.Value)
         {
             Ahead?.Add(AttemptOrders.OrderOf(operation, start, settings.Fencing.AttemptDeadline));
@@ -280,14 +272,13 @@ internal sealed class FenceSupervisor(
     }
 
     /// <summary>Ends an attempt that was lost and has none to take its place now: why nobody acts is noted only while nobody is at work.</summary>
-    private void EndLost(FenceOperation operation, FenceCare care, MonotonicTime now, long wallClockMs)
+    private void EndLost(FenceOperation operation, FenceCare care, MonotonicTime now)
     {
         if (operation.Running is not { } lost)
         {
             return;
         }
 
-        care.ProposeAgainAt = now + s_proposeAgain;
         var end = new FenceAttemptEnd
         {
             Operation = operation.Id.Value,
@@ -295,13 +286,6 @@ internal sealed class FenceSupervisor(
             Failure = AttemptFailures.Unreported,
             Detail = "the executor was lost before it reported",
         };
-        Propose(new Command { FenceAttemptEnd = end }, now, wallClockMs);
-    }
-
-    private void Propose(Command command, MonotonicTime now, long wallClockMs)
-    {
-        command.AtUnixMs = wallClockMs;
-        command.Proposer = self.Value;
-        log.TryPropose(command.ToByteArray(), now, out _);
+        care.Proposal.Propose(new Command { FenceAttemptEnd = end }, now);
     }
 }

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -8,14 +7,15 @@ namespace Cluster.Membership;
 /// Times the incarnations that follow an automatic reboot, and reports those that last (<see cref="RebootLoops"/>). Every daemon
 /// keeps the time, so that a new leader need not start again.
 /// </summary>
-internal sealed class StabilityWatch(NodeId self, ClusterState state, DutyLog log, LeaseGrantor grantor)
+internal sealed class StabilityWatch(ClusterState state, DutyLog log, LeaseGrantor grantor)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
+    private readonly Proposal _proposal = new(log);
     private readonly SortedDictionary<NodeId, (Incarnation Incarnation, MonotonicTime Since)> _seen = [];
     private MonotonicTime _nextAt = MonotonicTime.DistantPast;
 
-    public void Tick(MonotonicTime now, long wallClockMs)
+    public void Tick(MonotonicTime now)
     {
         if (now < _nextAt)
         {
@@ -35,14 +35,8 @@ internal sealed class StabilityWatch(NodeId self, ClusterState state, DutyLog lo
             }
             else if (now >= seen.Since + state.Settings.Values.Fencing.StableAfter && !node.IsSuspect && grantor.MayGrant(now))
             {
-                Command command = new()
-                {
-                    AtUnixMs = wallClockMs,
-                    Proposer = self.Value,
-                    RequiredLevel = FeatureLevels.Tolerance,
-                    NodeStable = new NodeStable { Node = node.Id.Value, Incarnation = node.Incarnation.Value },
-                };
-                log.TryPropose(command.ToByteArray(), now, out _);
+                NodeStable stable = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value };
+                _proposal.Propose(new Command { RequiredLevel = FeatureLevels.Tolerance, NodeStable = stable }, now);
             }
         }
     }

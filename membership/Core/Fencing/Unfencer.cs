@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -8,18 +7,16 @@ namespace Cluster.Membership;
 /// The leader's duty to unfence running members after a fabric device was added or changed, or has lost its reservation. The
 /// change itself can't open the operations, because a log entry opens one at most.
 /// </summary>
-internal sealed class Unfencer(NodeId self, ClusterState state, DutyLog log, LeaseGrantor grantor, AttemptPlanner planner)
+internal sealed class Unfencer(ClusterState state, DutyLog log, LeaseGrantor grantor, AttemptPlanner planner)
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
-
     private readonly LostReservations _lost = new(state);
-    private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
+    private readonly Proposal _proposal = new(log);
 
-    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    public void Tick(MonotonicTime now, Incarnation ownLife)
     {
         if (state.Topology.Devices.Count == 0
             || state.FeatureLevel < FeatureLevels.EarnedEvidence
-            || now < _proposeAgainAt
+            || !_proposal.IsDue(now)
             || !grantor.MayGrant(now))
         {
             return;
@@ -36,8 +33,7 @@ internal sealed class Unfencer(NodeId self, ClusterState state, DutyLog log, Lea
                 && state.OpenOperation(node.Id, node.Incarnation) is null
                 && planner.IsAlive(node, now, ownLife))
             {
-                _proposeAgainAt = now + s_proposeAgain;
-                if (log.TryPropose(CommandFor(node, loss, wallClockMs).ToByteArray(), now, out _) && loss is not null)
+                if (_proposal.Propose(CommandFor(node, loss), now) && loss is not null)
                 {
                     _lost.Proposed(node.Id, now);
                 }
@@ -45,10 +41,8 @@ internal sealed class Unfencer(NodeId self, ClusterState state, DutyLog log, Lea
         }
     }
 
-    private Command CommandFor(NodeRecord node, string? loss, long wallClockMs) => new()
+    private Command CommandFor(NodeRecord node, string? loss) => new()
     {
-        AtUnixMs = wallClockMs,
-        Proposer = self.Value,
         RequiredLevel = FeatureLevels.EarnedEvidence,
         FenceOpen = new FenceOpen
         {

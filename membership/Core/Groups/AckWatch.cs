@@ -27,7 +27,7 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
         }
     }
 
-    public void Tick(GroupRecord group, MonotonicTime now, long wallClockMs)
+    public void Tick(GroupRecord group, MonotonicTime now)
     {
         if (!_waits.TryGetValue(group.Name, out Wait? wait) || wait.Generation != group.Generation)
         {
@@ -44,7 +44,7 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
 
         if (now - wait.Since > penalties.DeadlineOf(group) && wait.Turn.TryTake(penalties, now))
         {
-            Penalize(group, wait, now, wallClockMs);
+            Penalize(group, wait, now);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
     }
 
     /// <summary>A member that has waited for another has the whole time from the end of its wait.</summary>
-    private void Penalize(GroupRecord group, Wait wait, MonotonicTime now, long wallClockMs)
+    private void Penalize(GroupRecord group, Wait wait, MonotonicTime now)
     {
         TimeSpan waited = now - wait.Since;
         TimeSpan deadline = penalties.DeadlineOf(group);
@@ -79,7 +79,7 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
             if (late.Count == 0 && waited > 2 * deadline)
             {
                 // No report names a cause, as when members wait for each other. Only a new generation ends that.
-                penalties.Expel(Expulsion(group, lastResort, waited), now, wallClockMs);
+                penalties.Expel(Expulsion(group, lastResort, waited), now);
                 return;
             }
         }
@@ -94,11 +94,11 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
         {
             if (penalties.Fences(group))
             {
-                penalties.Fence(member.Member, $"member {member.Member.Id.Value} of group {group.Name} {how}", now, wallClockMs);
+                penalties.Fence(member.Member, $"member {member.Member.Id.Value} of group {group.Name} {how}", now);
             }
             else
             {
-                penalties.Expel(Expulsion(group, member, waited), now, wallClockMs);
+                penalties.Expel(Expulsion(group, member, waited), now);
             }
         }
     }

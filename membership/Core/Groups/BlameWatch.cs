@@ -24,7 +24,7 @@ internal sealed class BlameWatch(MemberPenalties penalties)
         }
     }
 
-    public void Tick(GroupRecord group, GroupStall stall, MonotonicTime now, long wallClockMs)
+    public void Tick(GroupRecord group, GroupStall stall, MonotonicTime now)
     {
         MemberId blamed = stall.Member.Id;
         if (!_waits.TryGetValue(group.Name, out Wait? wait) || wait.Blamed != blamed)
@@ -54,11 +54,11 @@ internal sealed class BlameWatch(MemberPenalties penalties)
 
         if (IsFenced(group, stall))
         {
-            penalties.Fence(stall.Member, $"in group {group.Name}, {stall.Detail}", now, wallClockMs);
+            penalties.Fence(stall.Member, $"in group {group.Name}, {stall.Detail}", now);
         }
         else
         {
-            penalties.Expel(new GroupExpel { Group = group.Name, Member = blamed.Value, IsBlamed = true }, now, wallClockMs);
+            penalties.Expel(new GroupExpel { Group = group.Name, Member = blamed.Value, IsBlamed = true }, now);
         }
     }
 

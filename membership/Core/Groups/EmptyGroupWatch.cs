@@ -1,13 +1,12 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
 /// <summary>
 /// The leader's duty to have empty groups forgotten. They stay listed for a moment, for programs that wait to see one empty.
 /// </summary>
-internal sealed class EmptyGroupWatch(NodeId self, ClusterState state, DutyLog log, LeaseGrantor grantor)
+internal sealed class EmptyGroupWatch(ClusterState state, DutyLog log, LeaseGrantor grantor)
 {
     /// <summary>Of more empty groups, the oldest are forgotten early.</summary>
     public const int MaxListed = 256;
@@ -17,11 +16,12 @@ internal sealed class EmptyGroupWatch(NodeId self, ClusterState state, DutyLog l
     private const int MaxPerCommand = 64;
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
+    private readonly Proposal _proposal = new(log);
     private readonly SortedDictionary<string, (Generation Generation, MonotonicTime Since)> _empty = new(StringComparer.Ordinal);
     private MonotonicTime _nextAt = MonotonicTime.DistantPast;
     private LogIndex _proposedAfter;
 
-    public void Tick(MonotonicTime now, long wallClockMs)
+    public void Tick(MonotonicTime now)
     {
         if (now < _nextAt || state.FeatureLevel < FeatureLevels.Tolerance || !grantor.MayGrant(now))
         {
@@ -41,11 +41,11 @@ internal sealed class EmptyGroupWatch(NodeId self, ClusterState state, DutyLog l
         // Repeats would fill a log that commits nothing.
         if (_empty.Count > 0 && state.AppliedIndex != _proposedAfter)
         {
-            ProposeDue(now, wallClockMs);
+            ProposeDue(now);
         }
     }
 
-    private void ProposeDue(MonotonicTime now, long wallClockMs)
+    private void ProposeDue(MonotonicTime now)
     {
         foreach (string name in _empty.Keys.Where(each => state.FindGroup(each) is not { Phase: GroupPhase.Empty }).ToArray())
         {
@@ -58,14 +58,8 @@ internal sealed class EmptyGroupWatch(NodeId self, ClusterState state, DutyLog l
             .Select(each => each.Key);
         foreach (string[] names in due.Chunk(MaxPerCommand))
         {
-            Command command = new()
-            {
-                AtUnixMs = wallClockMs,
-                Proposer = self.Value,
-                RequiredLevel = FeatureLevels.Tolerance,
-                GroupForget = new GroupForget { Groups = { names } },
-            };
-            _proposedAfter = log.TryPropose(command.ToByteArray(), now, out _) ? state.AppliedIndex : _proposedAfter;
+            Command command = new() { RequiredLevel = FeatureLevels.Tolerance, GroupForget = new() { Groups = { names } } };
+            _proposedAfter = _proposal.TryPropose(command, now) ? state.AppliedIndex : _proposedAfter;
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class GroupSupervisor(
         _acks.Reset();
     }
 
-    public void Tick(MonotonicTime now, long wallClockMs, LogStall? logStall)
+    public void Tick(MonotonicTime now, LogStall? logStall)
     {
         TimeSpan elapsed = now - _tickedAt;
         _tickedAt = now;
@@ -92,14 +92,14 @@ internal sealed class GroupSupervisor(
                 || (stall is { Cause: GroupStallCause.Unreachable } && !group.IsKernelHeld))
             {
                 _acks.Forget(group);
-                _blame.Tick(group, stall, now, wallClockMs);
+                _blame.Tick(group, stall, now);
                 continue;
             }
 
             _blame.Forget(group);
             if (group.Phase == GroupPhase.Starting)
             {
-                _acks.Tick(group, now, wallClockMs);
+                _acks.Tick(group, now);
             }
             else
             {

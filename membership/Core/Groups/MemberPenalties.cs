@@ -1,16 +1,16 @@
 using System.Globalization;
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
 /// <summary>How long a member may hold up its group, and the leader's proposals once that time is over.</summary>
-internal sealed class MemberPenalties(
-    NodeId self, ClusterState state, SettingsInForce settings, DutyLog log, MembershipMutations mutations)
+internal sealed class MemberPenalties(ClusterState state, SettingsInForce settings, DutyLog log, MembershipMutations mutations)
 {
     // Reports take some seconds to name a cause; until then a member that waits looks like one that is late.
     private static readonly TimeSpan s_minWithReports = MemberWatch.HungAfter + TimeSpan.FromSeconds(3);
+
+    private readonly Proposal _proposal = new(log);
 
     public LogIndex LastIndex => log.Status.LastIndex;
 
@@ -60,23 +60,22 @@ internal sealed class MemberPenalties(
             : $"{subject} to be {fate}, as the deadline has passed";
     }
 
-    public void Expel(GroupExpel expel, MonotonicTime now, long wallClockMs) => Propose(
+    public void Expel(GroupExpel expel, MonotonicTime now) => _proposal.Propose(
         new Command
         {
             RequiredLevel = expel.IsBlamed ? FeatureLevels.MemberHealth : FeatureLevels.Membership,
             GroupExpel = expel,
         },
-        now,
-        wallClockMs);
+        now);
 
-    public void ResolveCut(uint[] losers, MonotonicTime now, long wallClockMs) => Propose(
-        new Command { RequiredLevel = FeatureLevels.Tolerance, CutResolve = new() { Losers = { losers } } }, now, wallClockMs);
+    public void ResolveCut(uint[] losers, MonotonicTime now) => _proposal.Propose(
+        new Command { RequiredLevel = FeatureLevels.Tolerance, CutResolve = new() { Losers = { losers } } }, now);
 
     /// <summary>
     /// Refused when it would cost the quorum, and asked again then, as another node may have come back. A node in maintenance is
     /// left to its operator, and the group waits.
     /// </summary>
-    public void Fence(GroupMember member, string reason, MonotonicTime now, long wallClockMs)
+    public void Fence(GroupMember member, string reason, MonotonicTime now)
     {
         if (state.OpenOperation(member.Node, member.Incarnation) is null
             && state.FindNode(member.Node) is not { IsMaintained: true })
@@ -88,14 +87,7 @@ internal sealed class MemberPenalties(
                 Reason = reason,
                 Requester = FenceOperation.ByCluster,
             };
-            Propose(new Command { FenceOpen = open }, now, wallClockMs);
+            _proposal.Propose(new Command { FenceOpen = open }, now);
         }
-    }
-
-    private void Propose(Command command, MonotonicTime now, long wallClockMs)
-    {
-        command.AtUnixMs = wallClockMs;
-        command.Proposer = self.Value;
-        log.TryPropose(command.ToByteArray(), now, out _);
     }
 }

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -22,10 +21,9 @@ internal sealed class Assembly(
     MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, BootstrapRules rules,
     Func<Incarnation> ownLife)
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
+    private readonly Proposal _proposal = new(log);
     private readonly SortedSet<ulong> _proposed = [];
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
-    private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
     private string _toldBy = "";
     private ulong _lastInherited = ulong.MaxValue;
 
@@ -155,7 +153,7 @@ internal sealed class Assembly(
         return new Command { RequiredLevel = FeatureLevels.Membership, ClusterAssemble = assemble };
     }
 
-    public void Tick(MonotonicTime now, long wallClockMs, LeaseGrantor grantor)
+    public void Tick(MonotonicTime now, LeaseGrantor grantor)
     {
         if (now < _lookAgainAt || state.FeatureLevel < FeatureLevels.Membership || rules.ArePending || !grantor.MayGrant(now))
         {
@@ -185,29 +183,21 @@ internal sealed class Assembly(
             isHeldBack = false;
         }
 
-        if (isNew && !isHeldBack && (now >= _proposeAgainAt || !_proposed.IsSupersetOf(heard)))
+        if (isNew && !isHeldBack && (_proposal.IsDue(now) || !_proposed.IsSupersetOf(heard)))
         {
             // Who are the first to join after an operator's word are a new beginning in that operator's name: not all were seen.
-            Propose(heard, isMissing && IsAskedFor && !IsAssembledLifeHeard ? _toldBy : "", now, wallClockMs);
+            Propose(heard, isMissing && IsAskedFor && !IsAssembledLifeHeard ? _toldBy : "", now);
         }
     }
 
-    private void Propose(SortedSet<ulong> heard, string who, MonotonicTime now, long wallClockMs)
+    private void Propose(SortedSet<ulong> heard, string who, MonotonicTime now)
     {
         ClusterAssemble assemble = new() { Who = who };
         assemble.Incarnations.AddRange(heard);
-        Command command = new()
-        {
-            AtUnixMs = wallClockMs,
-            Proposer = options.Self.Value,
-            RequiredLevel = FeatureLevels.Membership,
-            ClusterAssemble = assemble,
-        };
-        if (log.TryPropose(command.ToByteArray(), now, out _))
+        if (_proposal.TryPropose(new Command { RequiredLevel = FeatureLevels.Membership, ClusterAssemble = assemble }, now))
         {
             _proposed.Clear();
             _proposed.UnionWith(heard);
-            _proposeAgainAt = now + s_proposeAgain;
         }
     }
 

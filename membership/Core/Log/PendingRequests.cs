@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -8,16 +7,17 @@ namespace Cluster.Membership;
 /// Requests made on this node that are not decided yet: numbers them, and has them brought to the leader until their outcome is applied
 /// here; the state machine sees to it that a request has its effect once.
 /// </summary>
-internal sealed class PendingRequests(NodeId self, ulong firstRequest, MembershipTiming timing, IReplicatedLog log)
+internal sealed class PendingRequests(
+    NodeId self, ulong firstRequest, MembershipTiming timing, IReplicatedLog log, DutyLog dutyLog)
 {
     private readonly PendingProposals<bool> _pending = new(self, log, 6 * timing.HeartbeatInterval);
     private readonly SortedDictionary<ulong, Command> _kept = [];
     private ulong _made;
 
-    public ulong Add(Command command, bool isInternal, long wallClockMs)
+    public ulong Add(Command command, bool isInternal)
     {
         ulong request = firstRequest + _made++;
-        Bring(request, command, isInternal, wallClockMs);
+        Bring(request, command, isInternal);
         return request;
     }
 
@@ -54,28 +54,25 @@ internal sealed class PendingRequests(NodeId self, ulong firstRequest, Membershi
 
     /// <param name="now">The time.</param>
     /// <param name="messages">Takes what goes to the leader.</param>
-    /// <param name="wallClockMs">For people.</param>
     /// <param name="mayGo">Whether a request that was kept may be brought to the leader now.</param>
-    public void Tick(MonotonicTime now, List<RaftMessage> messages, long wallClockMs, Predicate<Command> mayGo)
+    public void Tick(MonotonicTime now, List<RaftMessage> messages, Predicate<Command> mayGo)
     {
         foreach ((ulong request, Command command) in _kept.Count == 0 ? [] : _kept.ToArray())
         {
             if (mayGo(command))
             {
                 _kept.Remove(request);
-                Bring(request, command, isInternal: false, wallClockMs);
+                Bring(request, command, isInternal: false);
             }
         }
 
         _pending.Tick(now, messages);
     }
 
-    private void Bring(ulong request, Command command, bool isInternal, long wallClockMs)
+    private void Bring(ulong request, Command command, bool isInternal)
     {
-        command.Proposer = self.Value;
         command.Request = request;
-        command.AtUnixMs = wallClockMs;
         command.RequiredLevel = Math.Max(command.RequiredLevel, FeatureLevels.NeededBy(command));
-        _pending.Add(request, command.ToByteArray(), isInternal);
+        _pending.Add(request, dutyLog.Stamp(command), isInternal);
     }
 }

@@ -36,23 +36,23 @@ public sealed partial class ClusterNode
         _timekeeper.Tick(now, Effects);
         _evidence.Tick(now, Effects.Messages);
         _witness.Tick(now, Effects.Messages, SubmitInternal);
-        _requests.Tick(now, Effects.RaftMessages, _wallClockMs, MayGo);
+        _requests.Tick(now, Effects.RaftMessages, MayGo);
         _reads.Tick(now);
         _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
         TickRestart(now);
         _stop.Tick(now, _isMember || IsResuming, KnowsOfQuorum(now), Effects);
         TickOrders(now);
-        _copies.Tick(now, _wallClockMs, Incarnation);
-        _detector.Tick(now, _dispatcher.LeaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
-        _supervisor.Tick(now, _wallClockMs, Incarnation);
-        _unfencer.Tick(now, _wallClockMs, Incarnation);
-        _stability.Tick(now, _wallClockMs);
-        _emptyGroups.Tick(now, _wallClockMs);
-        _bursts.Tick(now, _wallClockMs);
-        _drills.Tick(now, _wallClockMs, Incarnation);
-        _features.Tick(now, _wallClockMs);
-        _assembly.Tick(now, _wallClockMs, _grantor);
-        _groups.Tick(now, _wallClockMs, Stall);
+        _copies.Tick(now, Incarnation);
+        _detector.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, Effects.Messages);
+        _supervisor.Tick(now, Incarnation);
+        _unfencer.Tick(now, Incarnation);
+        _stability.Tick(now);
+        _emptyGroups.Tick(now);
+        _bursts.Tick(now);
+        _drills.Tick(now, Incarnation);
+        _features.Tick(now);
+        _assembly.Tick(now, _grantor);
+        _groups.Tick(now, Stall);
         if (!IsResuming)
         {
             // Until then the state may be too old to know the members that report.
@@ -60,7 +60,7 @@ public sealed partial class ClusterNode
         }
 
         bool isCurrent = now < LeaseDeadline && Stall is not { CommitsStopped: true };
-        _cuts.Tick(now, _wallClockMs, isCurrent, _grantor.IsGranting(now));
+        _cuts.Tick(now, isCurrent, _grantor.IsGranting(now));
         if (isCurrent)
         {
             _cutProber.Tick(now, Effects.CutProbes, SubmitInternal);
@@ -73,7 +73,7 @@ public sealed partial class ClusterNode
         }
 
         _handovers.Tick(now, Incarnation, Effects.Messages);
-        _settingsSteward.Tick(now, _wallClockMs);
+        _settingsSteward.Tick(now);
         _workloads.Tick(now, _isMember ? Own : null, SubmitInternal);
         _guard.Tick(now, _isMember ? Own : null, SubmitInternal);
         _extender.Tick(_isMember ? Own : null, SubmitInternal);
@@ -163,7 +163,7 @@ public sealed partial class ClusterNode
         _formerLeases.Applied(now);
         _lateUnfencing.Applied(Effects.Events, told, now);
         bool isCurrent = _isMember || (Log.Status is { IsLeader: true } status && status.Term == entry.Term);
-        _lateSwitchOffs.Applied(Effects.Events, told, now, isCurrent ? null : _wallClockMs);
+        _lateSwitchOffs.Applied(Effects.Events, told, now, isCurrent ? null : _dutyLog.WallClockMs);
         NoticeOwnLife();
         (Command command, CommandOutcome outcome) = applied;
         _rules.Applied(command, outcome);
@@ -243,5 +243,5 @@ public sealed partial class ClusterNode
         }
     }
 
-    private ulong SubmitInternal(Command command) => _requests.Add(command, isInternal: true, _wallClockMs);
+    private ulong SubmitInternal(Command command) => _requests.Add(command, isInternal: true);
 }

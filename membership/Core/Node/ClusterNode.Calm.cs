@@ -86,7 +86,7 @@ public sealed partial class ClusterNode
         }
 
         _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
-        _detector.Tick(now, _dispatcher.LeaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
+        _detector.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, Effects.Messages);
         return IsInTouch(now);
     }
 

@@ -69,14 +69,14 @@ public sealed partial class ClusterNode
 
     /// <summary>The workloads that this node is to release now (S10). The result shares nothing with the node.</summary>
     public ReleaseDuty ReleaseDutyAt(MonotonicTime now) =>
-        _workloads.Duty(Log.Status.Leader, _isMember && IsQuorate(now), now, _wallClockMs);
+        _workloads.Duty(Log.Status.Leader, _isMember && IsQuorate(now), now, _dutyLog.WallClockMs);
 
     /// <summary>Gives the orders that are due, and follows them until their outcome is judged.</summary>
     private void TickOrders(MonotonicTime now)
     {
         int given = Effects.FenceOrders.Count;
         _orders.Tick(now, Incarnation, Effects, SubmitInternal);
-        _standoff.Tick(now, _wallClockMs, Incarnation, Effects, SubmitInternal);
+        _standoff.Tick(now, Incarnation, Effects, SubmitInternal);
         _inquiry.Tick(now, _isMember && IsQuorate(now), Effects);
         for (int i = given; i < Effects.FenceOrders.Count; i++)
         {

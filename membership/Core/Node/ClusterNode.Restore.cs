@@ -40,7 +40,7 @@ public sealed partial class ClusterNode
         _compactor.Restored(snapshot.Meta);
         _formerLeases.Restored(now);
         _lateUnfencing.Restored(now);
-        _lateSwitchOffs.Restored(now, _wallClockMs);
+        _lateSwitchOffs.Restored(now, _dutyLog.WallClockMs);
         EmitMissedEvents(last);
         foreach (NodeRecord node in State.Nodes)
         {

@@ -10,6 +10,7 @@ namespace Cluster.Membership;
 public sealed partial class ClusterNode
 {
     private readonly MembershipOptions _options;
+    private readonly DutyLog _dutyLog;
     private readonly PendingRequests _requests;
     private readonly Contacts _contacts = new();
     private readonly CatchUpWatch _catchUps;
@@ -60,7 +61,6 @@ public sealed partial class ClusterNode
     private readonly PeerDispatcher _dispatcher;
     private readonly WaitReporter _waits;
     private MonotonicTime _lastSeen;
-    private long _wallClockMs;
     private Term _leading;
     private bool _isMember;
     private bool _hasLeft;
@@ -76,7 +76,6 @@ public sealed partial class ClusterNode
     /// <exception cref="FeatureLevelException">The snapshot that the log begins with is of a feature level beyond this build's.</exception>
     public ClusterNode(MembershipOptions options, IReplicatedLog log, MonotonicTime now, long wallClockMs)
     {
-        _wallClockMs = wallClockMs;
         _options = options;
         Log = log;
         State = new ClusterState(options.Nodes, options.Mutations, options.FeatureLevel)
@@ -98,68 +97,68 @@ public sealed partial class ClusterNode
         }
 
         _peersTold = State.PeersVersion;
-        _requests = new PendingRequests(options.Self, options.Nonce | 1, options.Timing, log);
-        DutyLog duties = new(log);
-        _reads = new ReadBarriers(duties, options.Mutations);
+        _dutyLog = new DutyLog(options.Self, log) { WallClockMs = wallClockMs };
+        _requests = new PendingRequests(options.Self, options.Nonce | 1, options.Timing, log, _dutyLog);
+        _reads = new ReadBarriers(_dutyLog, options.Mutations);
         _formerLeases = new FormerLeases(State, _settings);
         _rules = new BootstrapRules(options, _settings, State);
-        _assembly = new Assembly(options, _settings, State, duties, _contacts, _rules, () => Incarnation);
-        _assemblyNews = new AssemblyNews(State, duties, _reads, _contacts, _assembly);
-        _grantor = new LeaseGrantor(options.Self, _settings, State, duties, _contacts, _assembly, options.Mutations);
-        _holder = new LeaseHolder(options.Self, _settings, State, duties, options.Mutations);
+        _assembly = new Assembly(options, _settings, State, _dutyLog, _contacts, _rules, () => Incarnation);
+        _assemblyNews = new AssemblyNews(State, _dutyLog, _reads, _contacts, _assembly);
+        _grantor = new LeaseGrantor(options.Self, _settings, State, _dutyLog, _contacts, _assembly, options.Mutations);
+        _holder = new LeaseHolder(options.Self, _settings, State, _dutyLog, options.Mutations);
         _kubelets = new KubeletWatch(_settings, State, Effects.KubeletProbes);
         _peerKubelet = new KubeletWatch(_settings, State, Effects.KubeletProbes);
-        Allowances allowances = new(options, _settings, State, duties, _contacts, _assembly, _kubelets, now);
-        _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, allowances);
-        _catchUps = new CatchUpWatch(_settings, State, duties, _contacts);
+        Allowances allowances = new(options, _settings, State, _dutyLog, _contacts, _assembly, _kubelets, now);
+        _detector = new Detector(options.Self, options, _settings, State, _dutyLog, _contacts, _grantor, _formerLeases, allowances);
+        _catchUps = new CatchUpWatch(_settings, State, _dutyLog, _contacts);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
         _listener = new Listener(options.Self, _settings, State);
         _witness = new DeviceWitness(options.Self, State, _listener, options.Mutations);
-        _inquiry = new PowerInquiry(options, State, duties, levels, _witness);
+        _inquiry = new PowerInquiry(options, State, _dutyLog, levels, _witness);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _lateSwitchOffs = new LateSwitchOffs(State, planner);
         _workloads = new WorkloadSteward(options, State);
-        PeerSilence silence = new(options.Self, _settings, State, duties, _contacts);
+        PeerSilence silence = new(options.Self, _settings, State, _dutyLog, _contacts);
         _standoff = new TwoNodeStandoff(
-            options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels, silence,
+            options, _settings, State, _dutyLog, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels, silence,
             new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet);
-        QuorumGuard guard = new(duties, _settings, State);
+        QuorumGuard guard = new(_dutyLog, _settings, State);
         _supervisor = new FenceSupervisor(
-            options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _kubelets,
+            options.Self, options, _settings, State, _dutyLog, _grantor, _assembly, _standoff, planner, guard, _kubelets,
             _lateUnfencing, _workloads, _lateSwitchOffs);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.ActBeforeCommit))
         {
             _supervisor.Ahead = Effects.FenceOrders;
         }
 
-        _features = new FeatureSteward(options, _settings, State, duties, _grantor);
-        MemberPenalties penalties = new(options.Self, State, _settings, duties, options.Mutations);
+        _features = new FeatureSteward(options, _settings, State, _dutyLog, _grantor);
+        MemberPenalties penalties = new(State, _settings, _dutyLog, options.Mutations);
         _groups = new GroupSupervisor(State, _grantor, penalties, options.Mutations);
         _cuts = new CutWatch(State, _settings, penalties);
         _cutProber = new CutProber(options.Self, State);
         _members = new MemberWatch(State, options.Mutations);
-        _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
-        _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
-        _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor, _rules);
-        _joiner = new Joiner(options, State, duties);
+        _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations);
+        _handovers = new HandoverSteward(options.Self, _settings, State, _dutyLog, _contacts, _grantor);
+        _settingsSteward = new SettingsSteward(options, State, _settings, _dutyLog, _grantor, _rules);
+        _joiner = new Joiner(options, State, _dutyLog);
         _lastVote = new LastVote(options, _settings, State, IsGuarded);
-        _resumer = new Resumer(options, State, duties, now);
-        _restart = new RestartAnnouncer(options.Self, _settings, State, duties, _holder);
+        _resumer = new Resumer(options, State, _dutyLog, now);
+        _restart = new RestartAnnouncer(options.Self, _settings, State, _dutyLog, _holder);
         _guard = new GuardTeller(options, State);
         _extender = new GuardExtender(State, _holder, IsGuarded);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
         _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
-        _unfencer = new Unfencer(options.Self, State, duties, _grantor, planner);
-        _stability = new StabilityWatch(options.Self, State, duties, _grantor);
-        _bursts = new BurstWatch(options.Self, State, duties, _grantor);
-        _emptyGroups = new EmptyGroupWatch(options.Self, State, duties, _grantor);
-        _copies = new CopyWatch(options.Self, _settings, State, duties, _contacts, _grantor);
-        _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor, options.ReleaseWait);
-        _stalls = new LogStallWatch(options.Self, _settings, State, duties, options.Mutations);
-        _compactor = new Compactor(options.Compaction, options.Nonce, State, duties);
+        _unfencer = new Unfencer(State, _dutyLog, _grantor, planner);
+        _stability = new StabilityWatch(State, _dutyLog, _grantor);
+        _bursts = new BurstWatch(State, _dutyLog, _grantor);
+        _emptyGroups = new EmptyGroupWatch(State, _dutyLog, _grantor);
+        _copies = new CopyWatch(_settings, State, _dutyLog, _contacts, _grantor);
+        _drills = new DrillSteward(_settings, State, _dutyLog, _contacts, _grantor, options.ReleaseWait);
+        _stalls = new LogStallWatch(options.Self, _settings, State, _dutyLog, options.Mutations);
+        _compactor = new Compactor(options.Compaction, options.Nonce, State, _dutyLog);
         _stop = new NoQuorumStop(_settings, options);
-        _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, duties, now);
+        _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, _dutyLog, now);
         _dispatcher = new PeerDispatcher(
             options, log, Effects, _contacts, _grantor, _holder, _detector, _listener, _handovers, _standoff, _stalls, _catchUps);
         _waits = new WaitReporter(State, log, _assembly, _stalls, _standoff, _groups, _supervisor);
@@ -248,7 +247,7 @@ public sealed partial class ClusterNode
     /// <param name="wallClockMs">Unix milliseconds. Entries are stamped with it; no lease and no evidence depends on it.</param>
     public void Tick(MonotonicTime now, long wallClockMs)
     {
-        _wallClockMs = wallClockMs;
+        _dutyLog.WallClockMs = wallClockMs;
         Begin(now);
         Log.Tick(now);
         if (!TickAtRest(now))
@@ -306,7 +305,7 @@ public sealed partial class ClusterNode
 
         _witness.Attach(command.PathReport);
         ulong request = MayGo(command)
-            ? _requests.Add(command, isInternal: false, _wallClockMs)
+            ? _requests.Add(command, isInternal: false)
             : _requests.Keep(command);
         Advance(now);
         return request;

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -11,13 +10,12 @@ namespace Cluster.Membership;
 /// </summary>
 internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor)
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_maxWaitForLog = TimeSpan.FromSeconds(10);
+    private readonly Proposal _proposal = new(log);
     private MonotonicTime? _dueSince;
-    private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
     private uint _proposed;
 
-    public void Tick(MonotonicTime now, long wallClockMs)
+    public void Tick(MonotonicTime now)
     {
         if (state.FeatureLevel >= options.FeatureLevel || !grantor.MayGrant(now))
         {
@@ -30,20 +28,19 @@ internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce 
         // A daemon that restarts may be going back to the older release.
         bool isDue = level > state.FeatureLevel && !state.Nodes.Any(node => node.IsRestarting);
         _dueSince = isDue ? _dueSince ?? now : null;
-        if (_dueSince is not { } since || (level <= _proposed && now < _proposeAgainAt) || WaitsForLog(now - since))
+        if (_dueSince is not { } since || (level <= _proposed && !_proposal.IsDue(now)) || WaitsForLog(now - since))
         {
             return;
         }
 
-        (_proposed, _proposeAgainAt) = (level, now + s_proposeAgain);
+        _proposed = level;
         FeatureRaise raise = new() { Level = level };
         if (level >= FeatureLevels.Membership && state.FeatureLevel < FeatureLevels.Membership)
         {
             raise.Founders.AddRange(state.Founders());
         }
 
-        Command command = new() { AtUnixMs = wallClockMs, Proposer = options.Self.Value, FeatureRaise = raise };
-        log.TryPropose(command.ToByteArray(), now, out _);
+        _proposal.Propose(new Command { FeatureRaise = raise }, now);
     }
 
     /// <summary>An entry that is not applied yet may be a restart or a hold. A busy log only delays the raise.</summary>

@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
@@ -12,13 +11,12 @@ internal sealed class SettingsSteward(
     MembershipOptions options, ClusterState state, SettingsInForce settings, DutyLog log, LeaseGrantor grantor,
     BootstrapRules rules)
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
-    private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
+    private readonly Proposal _proposal = new(log);
 
-    public void Tick(MonotonicTime now, long wallClockMs)
+    public void Tick(MonotonicTime now)
     {
         // Until all nodes understand what is configured here, each goes by its own configuration.
-        if (state.Settings.Version != 0 || !rules.MayPropose || now < _proposeAgainAt || !grantor.MayGrant(now))
+        if (state.Settings.Version != 0 || !rules.MayPropose || !_proposal.IsDue(now) || !grantor.MayGrant(now))
         {
             return;
         }
@@ -34,23 +32,20 @@ internal sealed class SettingsSteward(
         };
 
         // One behind the other: who is an arbiter is settled when the settings are there.
-        _proposeAgainAt = now + s_proposeAgain;
         foreach (NodeId id in options.Arbiters)
         {
             if (state.FindNode(id) is { IsFounder: true, IsArbiter: false } node)
             {
-                Propose(new Command { NodeConfigure = new NodeConfigure { Node = node.Id.Value, Who = first.SettingsChange.Who, Arbiter = true } }, now, wallClockMs);
+                Propose(new Command { NodeConfigure = new NodeConfigure { Node = node.Id.Value, Who = first.SettingsChange.Who, Arbiter = true } }, now);
             }
         }
 
-        Propose(first, now, wallClockMs);
+        Propose(first, now);
     }
 
-    private void Propose(Command command, MonotonicTime now, long wallClockMs)
+    private void Propose(Command command, MonotonicTime now)
     {
-        command.AtUnixMs = wallClockMs;
-        command.Proposer = options.Self.Value;
         command.RequiredLevel = FeatureLevels.NeededBy(command);
-        log.TryPropose(command.ToByteArray(), now, out _);
+        _proposal.Propose(command, now);
     }
 }

@@ -1,15 +1,13 @@
 using Cluster.Consensus;
 using Cluster.Membership.Protocol;
-using Google.Protobuf;
 
 namespace Cluster.Membership;
 
 /// <content>Going on alone, and committing afterwards what was intended and observed.</content>
 internal sealed partial class TwoNodeStandoff
 {
-    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
+    private readonly Proposal _proposal = new(log);
     private (NodeLifeState State, bool Running, HoldCause Hold) _proposedAt;
-    private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
 
     private void GoAlone(MonotonicTime now)
     {
@@ -31,7 +29,7 @@ internal sealed partial class TwoNodeStandoff
     }
 
     /// <summary>Brings into the ledger, step by step, what was intended and observed.</summary>
-    private void Record(MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    private void Record(MonotonicTime now, Incarnation ownLife)
     {
         NodeRecord? node = state.FindNode(_peer);
         FenceOperation? operation = state.OpenOperation(_peer, _life);
@@ -56,12 +54,12 @@ internal sealed partial class TwoNodeStandoff
 
         FenceAttempt? running = operation?.Running;
         (NodeLifeState State, bool Running, HoldCause Hold) at = (node.State, running is not null, operation?.Hold ?? HoldCause.None);
-        if (!grantor.MayGrant(now) || (at == _proposedAt && now < _proposeAgainAt))
+        if (!grantor.MayGrant(now) || (at == _proposedAt && !_proposal.IsDue(now)))
         {
             return;
         }
 
-        Command command = new() { AtUnixMs = wallClockMs, Proposer = options.Self.Value };
+        Command command = new();
         if (node.State == NodeLifeState.Up)
         {
             command.NodeDown = new NodeDown
@@ -118,6 +116,9 @@ internal sealed partial class TwoNodeStandoff
         }
 
         _proposedAt = at;
-        _proposeAgainAt = log.TryPropose(command.ToByteArray(), now, out _) ? now + s_proposeAgain : now;
+        if (!_proposal.TryPropose(command, now))
+        {
+            _proposal.RepeatAt(now);
+        }
     }
 }

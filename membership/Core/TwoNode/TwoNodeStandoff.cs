@@ -140,7 +140,7 @@ internal sealed partial class TwoNodeStandoff(
         }
     }
 
-    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife, NodeEffects effects, Func<Command, ulong> submit)
+    public void Tick(MonotonicTime now, Incarnation ownLife, NodeEffects effects, Func<Command, ulong> submit)
     {
         NotePair(now);
         _hasNoticedRestart = _hasNoticedRestart && !HasQuorum(now);
@@ -177,7 +177,7 @@ internal sealed partial class TwoNodeStandoff(
                 GoAlone(now);
                 break;
             case Phase.Recording:
-                Record(now, wallClockMs, ownLife);
+                Record(now, ownLife);
                 break;
             default:
                 break;

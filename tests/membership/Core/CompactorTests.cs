@@ -154,7 +154,7 @@ public sealed class CompactorTests
         StateDriver driver = new();
         driver.AllJoinAtNewestLevel();
         ScriptedLog log = new();
-        Compactor compactor = new(policy, seed, driver.State, new DutyLog(log));
+        Compactor compactor = new(policy, seed, driver.State, new DutyLog(new NodeId(1), log));
         int entries = 0;
         while (log.Compactions.Count == 0)
         {
