@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Finds the end of the cuts that begin at this node. The daemon probes, since an expelled lock manager may have exited; and it
 /// probes the lock managers' ports, since a firewall may block those alone.
 /// </summary>
-internal sealed class CutProber(NodeId self, ClusterState state)
+internal sealed class CutProber(NodeId self, ClusterState state) : IDuty
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(0.9);
 
@@ -16,9 +16,9 @@ internal sealed class CutProber(NodeId self, ClusterState state)
 
     private IEnumerable<MemberCut> Own => state.Cuts.Where(cut => cut.From == self.Value);
 
-    public void Tick(MonotonicTime now, List<CutProbe> probes, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
-        if (now < _probeAt || _requests.Count > 0)
+        if (now < _probeAt || _requests.Count > 0 || !host.IsCurrent(now))
         {
             return;
         }
@@ -28,11 +28,11 @@ internal sealed class CutProber(NodeId self, ClusterState state)
         {
             if (ProbeOf(cut) is { } probe)
             {
-                probes.Add(probe);
+                host.Effects.CutProbes.Add(probe);
             }
             else
             {
-                End(cut, submit);
+                End(cut, host.Submit);
             }
         }
     }
@@ -45,8 +45,7 @@ internal sealed class CutProber(NodeId self, ClusterState state)
         }
     }
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request) => _requests.Remove(request);
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now) => _requests.Remove(request);
 
     /// <summary>
     /// An endpoint that no member has any more may never answer, as when a wrong address or port has been corrected. The probe

@@ -10,7 +10,8 @@ namespace Cluster.Membership;
 /// Every node counts, from the first report of either end: a cut between the leader and one side ends its tenure, and that
 /// side's reports are committed only under the next leader.
 /// </remarks>
-internal sealed class CutWatch(ClusterState state, SettingsInForce settings, MemberPenalties penalties)
+internal sealed class CutWatch(
+    ClusterState state, SettingsInForce settings, MemberPenalties penalties, LeaseGrantor grantor) : IDuty
 {
     /// <summary>How long the leader must hear both ends: all reports of a cut are in by then, and stale ones gone.</summary>
     internal static readonly TimeSpan Settling = TimeSpan.FromSeconds(3.5);
@@ -26,24 +27,22 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
     private PenaltyTurn? _turn;
     private uint[] _losers = [];
     private bool _isSurveyed;
+    private bool _isCounting;
 
-    /// <summary>Whether a count runs that has not reached its end.</summary>
-    public bool IsCounting { get; private set; }
+    bool IDuty.IsIdle => !_isCounting;
 
     /// <summary>This process was stalled, and may not have applied the newest reports.</summary>
-    public void Stalled(MonotonicTime now) => _lookedAt = now;
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now) => _lookedAt = now;
 
-    /// <param name="now">The time.</param>
-    /// <param name="isCurrent">Whether this node has quorum, and reports can be committed.</param>
-    /// <param name="leads">Whether it is the leader.</param>
-    public void Tick(MonotonicTime now, bool isCurrent, bool leads)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (now < _lookedAt + s_interval || state.FeatureLevel < FeatureLevels.Tolerance)
         {
             return;
         }
 
-        Count(isCurrent ? now - _lookedAt : TimeSpan.Zero, isCurrent && leads);
+        bool isCurrent = host.IsCurrent(now);
+        Count(isCurrent ? now - _lookedAt : TimeSpan.Zero, isCurrent && grantor.IsGranting(now));
         _lookedAt = now;
         List<CutLink> due = _ages.Count == 0 ? [] : state.CutLinks.FindAll(IsDue);
         uint[] losers = [.. due.Select(link => link.Loser.Node.Value).Distinct().Order()];
@@ -77,7 +76,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
 
         _countedAt = state.AppliedIndex;
         SortedDictionary<(uint One, uint Other, bool IsKernel), Age> ages = [];
-        IsCounting = false;
+        _isCounting = false;
 
         // The sides are chosen from the links of all groups, so all wait.
         _isSurveyed = state.Groups.Any(group => group.IsLarge && CutSides.Complaints(group).Any());
@@ -94,7 +93,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
                     Age age = ages[key] = _ages.TryGetValue(key, out Age last)
                         ? new Age(last.Reported + passed, isHeard ? last.Heard + passed : TimeSpan.Zero)
                         : default;
-                    IsCounting |= leads && !IsOver(age);
+                    _isCounting |= leads && !IsOver(age);
                 }
             }
         }

@@ -8,12 +8,12 @@ namespace Cluster.Membership;
 /// a reboot: the join came from a copy of the machine, and must not be accepted when the original falls silent later.
 /// </summary>
 internal sealed class CopyWatch(
-    SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
+    SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor) : IDuty
 {
     private readonly Proposal _proposal = new(log);
     private readonly SortedDictionary<NodeId, (Incarnation Incarnation, MonotonicTime Since)> _claimed = [];
 
-    public void Tick(MonotonicTime now, Incarnation ownLife)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (!grantor.MayGrant(now))
         {
@@ -36,7 +36,7 @@ internal sealed class CopyWatch(
             // A lease's length leaves time for requests that were still under way. The leader sends itself none: it knows that
             // it runs.
             MonotonicTime late = claim.Since + settings.Timing.Lease;
-            if (node.Incarnation == ownLife ? isNew || now > late : contacts.HeardAt(node.Id, node.Incarnation) > late)
+            if (node.Incarnation == host.Incarnation ? isNew || now > late : contacts.HeardAt(node.Id, node.Incarnation) > late)
             {
                 _claimed[node.Id] = (node.Incarnation, now);
                 NodeCopied copied = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value };

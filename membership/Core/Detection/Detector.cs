@@ -17,7 +17,7 @@ internal sealed class Detector(
     Contacts contacts,
     LeaseGrantor grantor,
     FormerLeases former,
-    Allowances allowances)
+    Allowances allowances) : IDuty
 {
     private const int LooksPerHeartbeat = 10;
 
@@ -37,15 +37,15 @@ internal sealed class Detector(
     /// <summary>At the last look: whether this node leads and has just heard everybody who is up.</summary>
     public bool IsAllHeard { get; private set; }
 
-    /// <param name="now">The time.</param>
-    /// <param name="leaderSpokeAt">When this node last had a heartbeat from a leader.</param>
-    /// <param name="ownLife">This process's life as a member. A life of this node that is not it belonged to a daemon that is gone, and is watched like
-    /// any other: nobody else would, while this node leads.</param>
-    /// <param name="messages">Takes the probes.</param>
-    public void Tick(
-        MonotonicTime now, MonotonicTime leaderSpokeAt, Incarnation ownLife, List<PeerMessage> messages)
+    bool IDuty.IsIdle => !state.Nodes.Any(static node => node.IsSuspect && !node.IsMaintained);
+
+    void IDuty.TenureBegan() => contacts.Reset();
+
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
-        allowances.WatchQuorum(leaderSpokeAt, now);
+        // Any other incarnation of this node belonged to a daemon that is gone. Nobody else watches it while this node leads.
+        Incarnation ownLife = host.Incarnation;
+        allowances.WatchQuorum(host.LeaderSpokeAt, now);
         if (!grantor.MayGrant(now))
         {
             IsAllHeard = false;
@@ -73,7 +73,7 @@ internal sealed class Detector(
 
             if (node.State == NodeLifeState.Up && node.Incarnation != ownLife)
             {
-                Watch(node, passed, now, messages);
+                Watch(node, passed, now, host.Effects.Messages);
                 allHeard &= now - contacts.Of(node.Id).LastHeard < settings.Timing.LeaseRenewal + (BeatsOfSilence * settings.Timing.HeartbeatInterval);
             }
             else if (node.IsSuspect)
@@ -115,7 +115,7 @@ internal sealed class Detector(
     }
 
     /// <summary>This process was stalled, and that time counts against no other node.</summary>
-    public void Forgive(MonotonicTime now)
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now)
     {
         contacts.Forgive(now);
         _countedUntil = null;

@@ -12,7 +12,9 @@ namespace Cluster.Membership;
 /// The delay that an attempt was given passes here, so that one that is over by then is never begun. And for the same reason an agent goes on only as long as its node's lease: from then on the node may be
 /// declared down, somebody else may do the work, and the target come back (S2).
 /// </remarks>
-internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce settings, ClusterState state, LeaseGrantor grantor, LeaseHolder holder, AttemptPlanner planner)
+internal sealed class AttemptOrders(
+    MembershipOptions options, SettingsInForce settings, ClusterState state, LeaseGrantor grantor, LeaseHolder holder,
+    AttemptPlanner planner) : IDuty
 {
     /// <summary>How long an agent that was told to stop may take to: what it had sent by then has arrived.</summary>
     private static readonly TimeSpan s_agentStops = TimeSpan.FromSeconds(1);
@@ -63,12 +65,9 @@ internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce s
         }
     }
 
-    /// <param name="now">The time.</param>
-    /// <param name="ownLife">This process's life as a member.</param>
-    /// <param name="effects">Takes orders, and what is called back.</param>
-    /// <param name="submit">Brings a command to the leader.</param>
-    public void Tick(MonotonicTime now, Incarnation ownLife, NodeEffects effects, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        Incarnation ownLife = host.Incarnation;
         if (_ordered.Count + _waiting.Count == 0)
         {
             return;
@@ -77,7 +76,8 @@ internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce s
         _ordered.RemoveAll(each => Running(each.Operation, each.Attempt, ownLife) is null);
         foreach (Ordered order in _ordered)
         {
-            GiveUpWithoutLease(order, Running(order.Operation, order.Attempt, ownLife)!, now, effects.FenceCancels, submit);
+            GiveUpWithoutLease(
+                order, Running(order.Operation, order.Attempt, ownLife)!, now, host.Effects.FenceCancels, host.Submit);
         }
 
         for (int i = _waiting.Count - 1; i >= 0; i--)
@@ -93,12 +93,13 @@ internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce s
                 _waiting.RemoveAt(i);
                 _ordered.Add(new Ordered(id, number));
                 FenceOperation operation = state.FindOperation(id)!;
-                effects.FenceOrders.Add(new FenceOrder(id, number, operation.NodeName, attempt.Level, attempt.Action, planner.ActionOf(attempt))
+                FenceOrder given = new(id, number, operation.NodeName, attempt.Level, attempt.Action, planner.ActionOf(attempt))
                 {
                     Devices = attempt.Devices,
                     Guard = GuardOf(operation),
                     Sign = StopSigns.For(operation, state) is { } sign && sign.Level == attempt.Level ? sign : null,
-                });
+                };
+                host.Order(given, now);
             }
         }
     }

@@ -8,7 +8,8 @@ namespace Cluster.Membership;
 /// phase again, so a timeout is never early.
 /// </summary>
 internal sealed class DrillSteward(
-    SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor, TimeSpan releaseWait)
+    SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor,
+    TimeSpan releaseWait) : IDuty
 {
     /// <summary>Room for an election and for a lost executor's report.</summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(30);
@@ -17,7 +18,9 @@ internal sealed class DrillSteward(
     private (ulong Drill, DrillPhase Phase, Term Term) _watched;
     private MonotonicTime _since;
 
-    public void Tick(MonotonicTime now, Incarnation ownLife)
+    bool IDuty.IsIdle => state.Drills.Running is null;
+
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (state.Drills.Running is not { } drill || !grantor.MayGrant(now))
         {
@@ -31,7 +34,8 @@ internal sealed class DrillSteward(
             _proposal.RepeatAt(now);
         }
 
-        if (_proposal.IsDue(now) && StepOf(drill, state.FindNode(new NodeId(drill.Request.Node))!, now, ownLife) is { } step)
+        if (_proposal.IsDue(now)
+            && StepOf(drill, state.FindNode(new NodeId(drill.Request.Node))!, now, host.Incarnation) is { } step)
         {
             _proposal.Propose(new Command { RequiredLevel = FeatureLevels.EarnedEvidence, DrillStep = step }, now);
         }

@@ -21,7 +21,7 @@ internal sealed class FenceSupervisor(
     KubeletWatch kubelets,
     LateUnfencing lateUnfencing,
     WorkloadSteward workloads,
-    LateSwitchOffs lateSwitchOffs)
+    LateSwitchOffs lateSwitchOffs) : IDuty
 {
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private readonly SortedDictionary<ulong, FenceCare> _cares = [];
@@ -35,8 +35,7 @@ internal sealed class FenceSupervisor(
 
     private FenceGovernor Governor => _governor ??= new(options, settings, state, log, guard, standoff, kubelets);
 
-    /// <summary>A new tenure begins.</summary>
-    public void Reset()
+    void IDuty.TenureBegan()
     {
         _cares.Clear();
         _postponed.Clear();
@@ -50,7 +49,9 @@ internal sealed class FenceSupervisor(
     /// <summary>Whether this leader may give up leading because its own node is to be fenced: another is there that is not to be fenced too.</summary>
     public bool HasSuccessor(MonotonicTime now) => _abdication.HasSuccessor(now);
 
-    public void Tick(MonotonicTime now, Incarnation ownLife)
+    bool IDuty.IsIdle => state.OpenOperations.Count == 0;
+
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (!grantor.MayGrant(now))
         {
@@ -82,7 +83,7 @@ internal sealed class FenceSupervisor(
             // While nodes are missing from an assembly only an operator starts fencing: see Assembly.
             if ((mayFence || operation.IsAskedFor || assembly.MayHaveSwitchedOff(operation, now)) && !standoff.Owns(operation))
             {
-                Consider(operation, now, ownLife);
+                Consider(operation, now, host.Incarnation);
             }
         }
     }

@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Keeps this node's <see cref="NodeRecord.ExtendedGuard"/> at what its watchdog needs. It has one request under way at a time,
 /// so a shorter promise never overtakes a longer one on which the watchdog already relies (S3).
 /// </summary>
-internal sealed class GuardExtender(ClusterState state, LeaseHolder holder, bool isGuarded)
+internal sealed class GuardExtender(ClusterState state, LeaseHolder holder, bool isGuarded) : IDuty
 {
     // Unknown until the watchdog reports: a former daemon may have handed over an extended timer.
     private TimeSpan? _wanted = isGuarded ? null : TimeSpan.Zero;
@@ -23,8 +23,7 @@ internal sealed class GuardExtender(ClusterState state, LeaseHolder holder, bool
         return _request == 0 && own?.ExtendedGuard == _wanted && holder.GrantedAsOf > _answeredAt;
     }
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request, MonotonicTime now)
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now)
     {
         if (request == _request)
         {
@@ -32,10 +31,9 @@ internal sealed class GuardExtender(ClusterState state, LeaseHolder holder, bool
         }
     }
 
-    /// <param name="own">What the state knows of this node, while it is a member; null otherwise.</param>
-    /// <param name="submit">Brings a command to the leader.</param>
-    public void Tick(NodeRecord? own, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        NodeRecord? own = host.Member;
         if (own is null || _request != 0 || _wanted is not { } wanted || own.ExtendedGuard == wanted
             || state.FeatureLevel < FeatureLevels.Tolerance)
         {
@@ -49,6 +47,6 @@ internal sealed class GuardExtender(ClusterState state, LeaseHolder holder, bool
             Resumptions = own.Resumptions,
             GuardMs = (uint)wanted.TotalMilliseconds,
         };
-        _request = submit(new Command { GuardExtend = extend });
+        _request = host.Submit(new Command { GuardExtend = extend });
     }
 }

@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Times the incarnations that follow an automatic reboot, and reports those that last (<see cref="RebootLoops"/>). Every daemon
 /// keeps the time, so that a new leader need not start again.
 /// </summary>
-internal sealed class StabilityWatch(ClusterState state, DutyLog log, LeaseGrantor grantor)
+internal sealed class StabilityWatch(ClusterState state, DutyLog log, LeaseGrantor grantor) : IDuty
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -15,7 +15,7 @@ internal sealed class StabilityWatch(ClusterState state, DutyLog log, LeaseGrant
     private readonly SortedDictionary<NodeId, (Incarnation Incarnation, MonotonicTime Since)> _seen = [];
     private MonotonicTime _nextAt = MonotonicTime.DistantPast;
 
-    public void Tick(MonotonicTime now)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (now < _nextAt)
         {

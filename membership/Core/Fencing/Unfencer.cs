@@ -7,12 +7,12 @@ namespace Cluster.Membership;
 /// The leader's duty to unfence running members after a fabric device was added or changed, or has lost its reservation. The
 /// change itself can't open the operations, because a log entry opens one at most.
 /// </summary>
-internal sealed class Unfencer(ClusterState state, DutyLog log, LeaseGrantor grantor, AttemptPlanner planner)
+internal sealed class Unfencer(ClusterState state, DutyLog log, LeaseGrantor grantor, AttemptPlanner planner) : IDuty
 {
     private readonly LostReservations _lost = new(state);
     private readonly Proposal _proposal = new(log);
 
-    public void Tick(MonotonicTime now, Incarnation ownLife)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (state.Topology.Devices.Count == 0
             || state.FeatureLevel < FeatureLevels.EarnedEvidence
@@ -31,7 +31,7 @@ internal sealed class Unfencer(ClusterState state, DutyLog log, LeaseGrantor gra
             if ((node.AwaitsUnfencing || loss is not null)
                 && state.OpenUnfencing(node.Id) is null
                 && state.OpenOperation(node.Id, node.Incarnation) is null
-                && planner.IsAlive(node, now, ownLife))
+                && planner.IsAlive(node, now, host.Incarnation))
             {
                 if (_proposal.Propose(CommandFor(node, loss), now) && loss is not null)
                 {

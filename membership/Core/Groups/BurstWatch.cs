@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// The leader's duty to start large groups that collect joins and leaves. Each start lists all members, so one for each change
 /// of a burst would cost every node the square of their number, and push the events of other groups out of the log.
 /// </summary>
-internal sealed class BurstWatch(ClusterState state, DutyLog log, LeaseGrantor grantor)
+internal sealed class BurstWatch(ClusterState state, DutyLog log, LeaseGrantor grantor) : IDuty
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);
 
@@ -15,7 +15,7 @@ internal sealed class BurstWatch(ClusterState state, DutyLog log, LeaseGrantor g
     private MonotonicTime _nextAt = MonotonicTime.DistantPast;
     private LogIndex _proposedAfter;
 
-    public void Tick(MonotonicTime now)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         // Quick repeats would fill a log that commits nothing.
         if (now < _nextAt || (state.AppliedIndex == _proposedAfter && !_proposal.IsDue(now)) || !grantor.MayGrant(now))

@@ -6,7 +6,7 @@ namespace Cluster.Membership;
 /// <summary>
 /// The leader's duty to have empty groups forgotten. They stay listed for a moment, for programs that wait to see one empty.
 /// </summary>
-internal sealed class EmptyGroupWatch(ClusterState state, DutyLog log, LeaseGrantor grantor)
+internal sealed class EmptyGroupWatch(ClusterState state, DutyLog log, LeaseGrantor grantor) : IDuty
 {
     /// <summary>Of more empty groups, the oldest are forgotten early.</summary>
     public const int MaxListed = 256;
@@ -21,7 +21,7 @@ internal sealed class EmptyGroupWatch(ClusterState state, DutyLog log, LeaseGran
     private MonotonicTime _nextAt = MonotonicTime.DistantPast;
     private LogIndex _proposedAfter;
 
-    public void Tick(MonotonicTime now)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (now < _nextAt || state.FeatureLevel < FeatureLevels.Tolerance || !grantor.MayGrant(now))
         {

@@ -13,27 +13,32 @@ namespace Cluster.Membership;
 /// and then would keep a hung member in its group for ever.
 /// </remarks>
 internal sealed class GroupSupervisor(
-    ClusterState state, LeaseGrantor grantor, MemberPenalties penalties, MembershipMutations mutations)
+    ClusterState state, LeaseGrantor grantor, MemberPenalties penalties, MembershipMutations mutations) : IDuty
 {
     private readonly BlameWatch _blame = new(penalties);
     private readonly AckWatch _acks = new(penalties, mutations);
     private MonotonicTime _tickedAt;
 
-    /// <summary>A new term begins, or this process was stalled.</summary>
-    public void Reset()
+    bool IDuty.IsIdle => !state.Groups.Any(static group => group.Phase is GroupPhase.Stopped or GroupPhase.Starting);
+
+    void IDuty.TenureBegan() => Reset();
+
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now) => Reset();
+
+    private void Reset()
     {
         _blame.Reset();
         _acks.Reset();
     }
 
-    public void Tick(MonotonicTime now, LogStall? logStall)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         TimeSpan elapsed = now - _tickedAt;
         _tickedAt = now;
 
         // Leases go on while commits do not. A penalty proposed then would take effect once the log advances again, right
         // behind the acknowledgements that it missed.
-        bool canCommit = logStall is not { CommitsStopped: true };
+        bool canCommit = host.Stall is not { CommitsStopped: true };
         if (Mutants.IsOn(mutations, MembershipMutations.CountWhileCommitsStopped))
         {
             canCommit = true;

@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Keeps the replicated record of this node's group members equal to what they report, and finds those that have stopped
 /// reporting (L4). While all is well it proposes nothing.
 /// </summary>
-internal sealed class MemberWatch(ClusterState state, MembershipMutations mutations)
+internal sealed class MemberWatch(ClusterState state, MembershipMutations mutations) : IDuty
 {
     /// <summary>Five reports: a garbage collection or a busy machine costs no log entry.</summary>
     public static readonly TimeSpan HungAfter = TimeSpan.FromSeconds(5);
@@ -29,7 +29,7 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
     }
 
     /// <summary>This process was stalled, and could not read reports. A member that was hung before stays so.</summary>
-    public void Stalled(TimeSpan gap, MonotonicTime now)
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now)
     {
         for (int i = 0; i < _members.Count; i++)
         {
@@ -41,15 +41,24 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
     }
 
     /// <summary>A request of this node is decided. The next follows at once: a cut changes the reports of all groups.</summary>
-    public void Answered(ulong request, bool isAccepted)
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now)
     {
         if (request == _request)
         {
-            (_request, _lookAt) = (0, isAccepted ? MonotonicTime.DistantPast : _lookAt);
+            (_request, _lookAt) = (0, outcome.Accepted ? MonotonicTime.DistantPast : _lookAt);
         }
     }
 
-    public void Tick(MonotonicTime now, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
+    {
+        // While the daemon resumes, the state may be too old to know the members that report.
+        if (!host.IsResuming)
+        {
+            Look(now, host.Submit);
+        }
+    }
+
+    public void Look(MonotonicTime now, Func<Command, ulong> submit)
     {
         if (_members.Count == 0 || now < _lookAt)
         {

@@ -8,23 +8,24 @@ namespace Cluster.Membership;
 /// Ends local stays in groups when this node has known of no quorum for so long as the settings say. Until then, and with <see cref="NoQuorumPolicy.Freeze"/>
 /// for ever, lock managers keep what they hold and grant nothing. A process that was stalled counts anew: it could not hear the quorum that there may be (L3).
 /// </summary>
-internal sealed class NoQuorumStop(SettingsInForce settings, MembershipOptions options)
+internal sealed class NoQuorumStop(SettingsInForce settings, MembershipOptions options) : IDuty
 {
     private MonotonicTime? _since;
 
     /// <summary>True once stays were ended, until there is a quorum again.</summary>
     public bool IsStopped { get; private set; }
 
-    public void Stalled(MonotonicTime now) => _since = _since is null ? null : now;
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now) => _since = _since is null ? null : now;
 
-    public void Tick(MonotonicTime now, bool isMember, bool knowsOfQuorum, NodeEffects effects)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        bool knowsOfQuorum = host.KnowsOfQuorum(now);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.IgnoreNoQuorum))
         {
             knowsOfQuorum = true;
         }
 
-        if (knowsOfQuorum || !isMember)
+        if (knowsOfQuorum || (host.Member is null && !host.IsResuming))
         {
             _since = null;
             IsStopped = false;
@@ -44,7 +45,7 @@ internal sealed class NoQuorumStop(SettingsInForce settings, MembershipOptions o
         if (policy.NoQuorum == NoQuorumPolicy.Stop && !IsStopped && now - _since.Value > limit)
         {
             IsStopped = true;
-            effects.StaysEnded = string.Create(
+            host.Effects.StaysEnded = string.Create(
                 CultureInfo.InvariantCulture,
                 $"this node has had no quorum for {limit.TotalSeconds:0.#} s; ")
                 + "release everything, and join again when quorum is back";

@@ -19,7 +19,7 @@ namespace Cluster.Membership;
 /// </remarks>
 internal sealed class Assembly(
     MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, BootstrapRules rules,
-    Func<Incarnation> ownLife)
+    Func<Incarnation> ownLife, Predicate<MonotonicTime> mayGrant) : IDuty
 {
     private readonly Proposal _proposal = new(log);
     private readonly SortedSet<ulong> _proposed = [];
@@ -132,8 +132,7 @@ internal sealed class Assembly(
             && state.OpenOperation(node.Id, node.Incarnation) is null;
     }
 
-    /// <summary>A new tenure begins.</summary>
-    public void Reset() => _lastInherited = log.Status.LastIndex.Value;
+    void IDuty.TenureBegan() => _lastInherited = log.Status.LastIndex.Value;
 
     /// <summary>
     /// An operator has said, while this process heard the leader of the term, to go on though no life could be named: this process was there, so that the cluster has not been
@@ -153,9 +152,9 @@ internal sealed class Assembly(
         return new Command { RequiredLevel = FeatureLevels.Membership, ClusterAssemble = assemble };
     }
 
-    public void Tick(MonotonicTime now, LeaseGrantor grantor)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
-        if (now < _lookAgainAt || state.FeatureLevel < FeatureLevels.Membership || rules.ArePending || !grantor.MayGrant(now))
+        if (now < _lookAgainAt || state.FeatureLevel < FeatureLevels.Membership || rules.ArePending || !mayGrant(now))
         {
             return;
         }

@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Makes this node a member: joins as a new incarnation when the process starts, and again when its incarnation has ended while the process lived on.
 /// What its former life carried must be proven gone first, if the cluster has not proven it by fencing.
 /// </summary>
-internal sealed class Joiner(MembershipOptions options, ClusterState state, DutyLog log)
+internal sealed class Joiner(MembershipOptions options, ClusterState state, DutyLog log, NodeEffects effects) : IDuty
 {
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);
@@ -57,8 +57,13 @@ internal sealed class Joiner(MembershipOptions options, ClusterState state, Duty
         }
     }
 
-    public void Tick(MonotonicTime now, List<ExitQuestion> questions, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        if (host.Member is not null || host.HasLeft || host.IsResuming)
+        {
+            return;
+        }
+
         if (state.FindNode(options.Self) is not { } own)
         {
             // Not added yet, as far as the log has come here; or removed.
@@ -98,14 +103,14 @@ internal sealed class Joiner(MembershipOptions options, ClusterState state, Duty
                 proven = false;
                 if (_asked.Add(member))
                 {
-                    questions.Add(new ExitQuestion(member, processId, processStart));
+                    effects.ExitQuestions.Add(new ExitQuestion(member, processId, processStart));
                 }
             }
         }
 
         if (proven)
         {
-            Request = submit(new Command { NodeJoin = join });
+            Request = host.Submit(new Command { NodeJoin = join });
         }
     }
 
@@ -122,9 +127,13 @@ internal sealed class Joiner(MembershipOptions options, ClusterState state, Duty
         return null;
     }
 
-    /// <summary>Our join was answered.</summary>
-    public void Answered(CommandOutcome outcome, MonotonicTime now)
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now)
     {
+        if (request != Request)
+        {
+            return;
+        }
+
         Request = 0;
         if (outcome.Accepted)
         {
@@ -132,6 +141,7 @@ internal sealed class Joiner(MembershipOptions options, ClusterState state, Duty
             return;
         }
 
+        effects.JoinRefused = outcome.Detail;
         if (outcome.Code == OutcomeCode.Stale)
         {
             Nonce = NextNonce;

@@ -5,7 +5,8 @@ namespace Cluster.Membership;
 
 /// <summary>A member's side of the lease: asks for it again and again and keeps its end, by this machine's clock.</summary>
 internal sealed class LeaseHolder(
-    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, MembershipMutations mutations)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, MembershipMutations mutations,
+    LeaseGrantor grantor) : IDuty
 {
     private MonotonicTime _askedAt = MonotonicTime.DistantPast;
     private (TimeSpan Sum, MonotonicTime Until) _stalls = (TimeSpan.Zero, MonotonicTime.DistantPast);
@@ -21,15 +22,15 @@ internal sealed class LeaseHolder(
 
     private TimeSpan StalledSinceGrant => GrantedAsOf < _stalls.Until ? _stalls.Sum : TimeSpan.Zero;
 
-    /// <summary>This process did not run for <paramref name="gap"/>.</summary>
-    public void Stalled(TimeSpan gap, MonotonicTime now) => _stalls = (StalledSinceGrant + gap, now);
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now) => _stalls = (StalledSinceGrant + gap, now);
 
     /// <summary>A new life begins without a lease.</summary>
     public void Reset() => (Deadline, GrantedAsOf) = (MonotonicTime.DistantPast, MonotonicTime.DistantPast);
 
-    public void Tick(MonotonicTime now, MonotonicTime leaderSpokeAt, Incarnation incarnation, LeaseGrantor grantor, NodeRecord? own, List<PeerMessage> messages)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
-        if (incarnation == Incarnation.None || own is null)
+        Incarnation incarnation = host.Incarnation;
+        if (incarnation == Incarnation.None || host.Member is not { } own)
         {
             return;
         }
@@ -44,10 +45,11 @@ internal sealed class LeaseHolder(
                 GrantedAsOf = MonotonicTime.Max(GrantedAsOf, status.ConfirmedAt);
             }
         }
-        else if (!status.Leader.IsNone && IsTimeToAsk(now, isAnswering: leaderSpokeAt == now))
+        else if (!status.Leader.IsNone && IsTimeToAsk(now, isAnswering: host.LeaderSpokeAt == now))
         {
             _askedAt = now;
-            messages.Add(new LeaseRequest(self, status.Leader, incarnation, now, status.Term) { Cause = WhyLate(own, now) });
+            host.Effects.Messages.Add(
+                new LeaseRequest(self, status.Leader, incarnation, now, status.Term) { Cause = WhyLate(own, now) });
         }
     }
 

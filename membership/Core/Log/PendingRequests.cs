@@ -8,7 +8,8 @@ namespace Cluster.Membership;
 /// here; the state machine sees to it that a request has its effect once.
 /// </summary>
 internal sealed class PendingRequests(
-    NodeId self, ulong firstRequest, MembershipTiming timing, IReplicatedLog log, DutyLog dutyLog)
+    NodeId self, ulong firstRequest, MembershipTiming timing, IReplicatedLog log, DutyLog dutyLog,
+    Predicate<Command> mayGo) : IDuty
 {
     private readonly PendingProposals<bool> _pending = new(self, log, 6 * timing.HeartbeatInterval);
     private readonly SortedDictionary<ulong, Command> _kept = [];
@@ -52,10 +53,9 @@ internal sealed class PendingRequests(
     public (bool Found, bool IsInternal) Complete(ulong request) =>
         (_pending.TryComplete(request, out bool isInternal), isInternal);
 
-    /// <param name="now">The time.</param>
-    /// <param name="messages">Takes what goes to the leader.</param>
-    /// <param name="mayGo">Whether a request that was kept may be brought to the leader now.</param>
-    public void Tick(MonotonicTime now, List<RaftMessage> messages, Predicate<Command> mayGo)
+    bool IDuty.IsIdle => Count == 0;
+
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         foreach ((ulong request, Command command) in _kept.Count == 0 ? [] : _kept.ToArray())
         {
@@ -66,7 +66,7 @@ internal sealed class PendingRequests(
             }
         }
 
-        _pending.Tick(now, messages);
+        _pending.Tick(now, host.Effects.RaftMessages);
     }
 
     private void Bring(ulong request, Command command, bool isInternal)

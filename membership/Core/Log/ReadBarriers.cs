@@ -6,14 +6,13 @@ namespace Cluster.Membership;
 /// Reads that are to see all that was acknowledged before they were asked for: has the engine say how far the state must have come, asks again where it can't say, and tells when
 /// the state is there.
 /// </summary>
-internal sealed class ReadBarriers(DutyLog log, MembershipMutations mutations)
+internal sealed class ReadBarriers(DutyLog log, MembershipMutations mutations) : IDuty
 {
     private readonly SortedDictionary<ulong, LogIndex?> _waiting = [];
     private readonly List<ulong> _toAsk = [];
     private ulong _last;
 
-    /// <summary>How many wait.</summary>
-    public int Count => _waiting.Count;
+    bool IDuty.IsIdle => _waiting.Count == 0;
 
     /// <summary>A read begins to wait.</summary>
     /// <returns>Its number.</returns>
@@ -32,7 +31,7 @@ internal sealed class ReadBarriers(DutyLog log, MembershipMutations mutations)
     }
 
     /// <summary>Asks the engine for those that it has not been asked for, or refused.</summary>
-    public void Tick(MonotonicTime now)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         int asked = 0;
         while (asked < _toAsk.Count && log.TryRead(_toAsk[asked], now))

@@ -16,12 +16,10 @@ public sealed partial class ClusterNode
         if (status.IsLeader && _leading != status.Term)
         {
             _leading = status.Term;
-            _contacts.Reset();
-            _assembly.Reset();
-            _supervisor.Reset();
-            _groups.Reset();
-            _voters.Reset();
-            _handovers.Reset();
+            foreach (IDuty duty in _duties)
+            {
+                duty.TenureBegan();
+            }
         }
 
         bool isToBeFenced = _isMember && State.OpenOperation(_options.Self, Incarnation) is not null;
@@ -33,57 +31,11 @@ public sealed partial class ClusterNode
             Log.Abdicate(now);
         }
 
-        _timekeeper.Tick(now, Effects);
-        _evidence.Tick(now, Effects.Messages);
-        _witness.Tick(now, Effects.Messages, SubmitInternal);
-        _requests.Tick(now, Effects.RaftMessages, MayGo);
-        _reads.Tick(now);
-        _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
-        TickRestart(now);
-        _stop.Tick(now, _isMember || IsResuming, KnowsOfQuorum(now), Effects);
-        TickOrders(now);
-        _copies.Tick(now, Incarnation);
-        _detector.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, Effects.Messages);
-        _supervisor.Tick(now, Incarnation);
-        _unfencer.Tick(now, Incarnation);
-        _stability.Tick(now);
-        _emptyGroups.Tick(now);
-        _bursts.Tick(now);
-        _drills.Tick(now, Incarnation);
-        _features.Tick(now);
-        _assembly.Tick(now, _grantor);
-        _groups.Tick(now, Stall);
-        if (!IsResuming)
+        foreach (IDuty duty in _duties)
         {
-            // Until then the state may be too old to know the members that report.
-            _members.Tick(now, SubmitInternal);
+            duty.Tick(this, now);
         }
 
-        bool isCurrent = now < LeaseDeadline && Stall is not { CommitsStopped: true };
-        _cuts.Tick(now, isCurrent, _grantor.IsGranting(now));
-        if (isCurrent)
-        {
-            _cutProber.Tick(now, Effects.CutProbes, SubmitInternal);
-        }
-
-        if (!_rules.ArePending)
-        {
-            // Until then it is not known which nodes are arbiters.
-            _voters.Tick(now);
-        }
-
-        _handovers.Tick(now, Incarnation, Effects.Messages);
-        _settingsSteward.Tick(now);
-        _workloads.Tick(now, _isMember ? Own : null, SubmitInternal);
-        _guard.Tick(now, _isMember ? Own : null, SubmitInternal);
-        _extender.Tick(_isMember ? Own : null, SubmitInternal);
-        _lastVote.Tick(_isMember ? Own : null, SubmitInternal);
-        if (!_isMember && !_hasLeft && !IsResuming)
-        {
-            _joiner.Tick(now, Effects.ExitQuestions, SubmitInternal);
-        }
-
-        _stalls.Tick(now, now < LeaseDeadline, _requests.Count > 0, Effects.StallMessages);
         Drain(now);
         _compactor.Tick(now, Effects);
         Drain(now);
@@ -197,21 +149,11 @@ public sealed partial class ClusterNode
     /// <summary>A request of this node is decided.</summary>
     private void Finish(ulong request, CommandOutcome outcome, MonotonicTime now)
     {
-        if (request == _joiner.Request)
+        foreach (IDuty duty in _duties)
         {
-            _joiner.Answered(outcome, now);
-            Effects.JoinRefused = outcome.Accepted ? Effects.JoinRefused : outcome.Detail;
+            duty.Answered(request, outcome, now);
         }
 
-        _resumer.Answered(request, outcome);
-        _restart.Answered(request, outcome, now);
-        _extender.Answered(request, now);
-        _lastVote.Answered(request);
-        _witness.Answered(request);
-        _workloads.Answered(request);
-        _stalls.RequestDecided();
-        _members.Answered(request, outcome.Accepted);
-        _cutProber.Answered(request);
         (bool found, bool isInternal) = _requests.Complete(request);
         if (found && !isInternal)
         {

@@ -38,7 +38,7 @@ public sealed partial class ClusterNode
         Drain(now);
         if (isOfTheMoment && IsCalm && _calmAt == Position)
         {
-            _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
+            _holder.Tick(this, now);
         }
         else
         {
@@ -62,7 +62,7 @@ public sealed partial class ClusterNode
         }
 
         IsCalm = false;
-        _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
+        _holder.Tick(this, now);
         _reads.Finish(State.AppliedIndex, Effects.Reads);
         NoticePeers();
     }
@@ -85,8 +85,8 @@ public sealed partial class ClusterNode
             return false;
         }
 
-        _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
-        _detector.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, Effects.Messages);
+        _holder.Tick(this, now);
+        _detector.Tick(this, now);
         return IsInTouch(now);
     }
 
@@ -97,7 +97,7 @@ public sealed partial class ClusterNode
         _calmSince = wasCalm && _calmAt == Position ? _calmSince : now;
         _restsUntil = now - _calmSince >= s_rest ? now + s_rest : MonotonicTime.DistantPast;
         _calmAt = Position;
-        IsCalm = IsInTouch(now) && IsNothingUnderWay();
+        IsCalm = IsInTouch(now) && Array.TrueForAll(_duties, static duty => duty.IsIdle);
     }
 
     /// <summary>The part of the calm that time alone can end.</summary>
@@ -109,23 +109,5 @@ public sealed partial class ClusterNode
             && LeaseDeadline >= now + timing.Lease - timing.LeaseRenewal - fresh
             && (Log.Status.IsLeader ? _detector.IsAllHeard : now - _dispatcher.LeaderSpokeAt <= fresh)
             && Log.IsAtRest;
-    }
-
-    private bool IsNothingUnderWay()
-    {
-        if (_requests.Count + _reads.Count > 0 || _restart.IsWanted || State.OpenOperations.Count > 0 || _witness.IsListening || State.Drills.Running is not null)
-        {
-            return false;
-        }
-
-        foreach (GroupRecord group in State.Groups)
-        {
-            if (group.Phase is GroupPhase.Stopped or GroupPhase.Starting)
-            {
-                return false;
-            }
-        }
-
-        return !_cuts.IsCounting && !State.Nodes.Any(static node => node.IsSuspect && !node.IsMaintained);
     }
 }

@@ -71,19 +71,6 @@ public sealed partial class ClusterNode
     public ReleaseDuty ReleaseDutyAt(MonotonicTime now) =>
         _workloads.Duty(Log.Status.Leader, _isMember && IsQuorate(now), now, _dutyLog.WallClockMs);
 
-    /// <summary>Gives the orders that are due, and follows them until their outcome is judged.</summary>
-    private void TickOrders(MonotonicTime now)
-    {
-        int given = Effects.FenceOrders.Count;
-        _orders.Tick(now, Incarnation, Effects, SubmitInternal);
-        _standoff.Tick(now, Incarnation, Effects, SubmitInternal);
-        _inquiry.Tick(now, _isMember && IsQuorate(now), Effects);
-        for (int i = given; i < Effects.FenceOrders.Count; i++)
-        {
-            _evidence.Ordered(Effects.FenceOrders[i], now);
-        }
-    }
-
     private void ReportAttempt(
         OperationId operation, uint attempt, AttemptOutcome outcome, List<DeviceNote> notes, MonotonicTime now)
     {

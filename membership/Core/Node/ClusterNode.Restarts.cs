@@ -26,19 +26,4 @@ public sealed partial class ClusterNode
     /// <param name="grace">That of a restart which is not being prepared yet.</param>
     public RestartProgress RestartProgressAt(MonotonicTime now, TimeSpan grace = default) =>
         _restart.ProgressAt(now, _isMember ? Own : null, grace);
-
-    private void TickRestart(MonotonicTime now)
-    {
-        if (_resumer.Tick(_joiner.Nonce, SubmitInternal) is { } failure)
-        {
-            Effects.IncarnationEnded = failure;
-            _joiner.BeginNewLife();
-        }
-
-        _restart.Tick(now, _isMember ? Own : null, SubmitInternal);
-        if (Mutants.IsOn(_options.RestartMutations, RestartMutations.LeaseThroughGrace) && _isMember && Own!.IsRestarting)
-        {
-            _holder.Receive(new LeaseGrant(Own.Id, Own.Id, Incarnation, now, Incarnation, Own.RestartGrace), Incarnation, now);
-        }
-    }
 }

@@ -11,6 +11,8 @@ public sealed partial class ClusterNode
 {
     private readonly MembershipOptions _options;
     private readonly DutyLog _dutyLog;
+    private readonly IDuty[] _duties;
+    private readonly Func<Command, ulong> _submit;
     private readonly PendingRequests _requests;
     private readonly Contacts _contacts = new();
     private readonly CatchUpWatch _catchUps;
@@ -27,17 +29,12 @@ public sealed partial class ClusterNode
     private readonly KubeletWatch _peerKubelet;
     private readonly TwoNodeStandoff _standoff;
     private readonly FenceSupervisor _supervisor;
-    private readonly FeatureSteward _features;
-    private readonly GroupSupervisor _groups;
     private readonly MemberWatch _members;
-    private readonly CutWatch _cuts;
     private readonly CutProber _cutProber;
     private readonly NoQuorumStop _stop;
     private readonly VoterSteward _voters;
-    private readonly HandoverSteward _handovers;
     private readonly Timekeeper _timekeeper;
     private readonly SettingsInForce _settings;
-    private readonly SettingsSteward _settingsSteward;
     private readonly Joiner _joiner;
     private readonly LastVote _lastVote;
     private readonly Resumer _resumer;
@@ -47,16 +44,9 @@ public sealed partial class ClusterNode
     private readonly WorkloadSteward _workloads;
     private readonly AttemptOrders _orders;
     private readonly Compactor _compactor;
-    private readonly Listener _listener;
     private readonly DeviceWitness _witness;
     private readonly PowerInquiry _inquiry;
     private readonly EvidenceJudge _evidence;
-    private readonly Unfencer _unfencer;
-    private readonly StabilityWatch _stability;
-    private readonly EmptyGroupWatch _emptyGroups;
-    private readonly BurstWatch _bursts;
-    private readonly DrillSteward _drills;
-    private readonly CopyWatch _copies;
     private readonly LogStallWatch _stalls;
     private readonly PeerDispatcher _dispatcher;
     private readonly WaitReporter _waits;
@@ -98,31 +88,34 @@ public sealed partial class ClusterNode
 
         _peersTold = State.PeersVersion;
         _dutyLog = new DutyLog(options.Self, log) { WallClockMs = wallClockMs };
-        _requests = new PendingRequests(options.Self, options.Nonce | 1, options.Timing, log, _dutyLog);
+        _requests = new PendingRequests(options.Self, options.Nonce | 1, options.Timing, log, _dutyLog, MayGo);
+        _submit = SubmitInternal;
         _reads = new ReadBarriers(_dutyLog, options.Mutations);
         _formerLeases = new FormerLeases(State, _settings);
         _rules = new BootstrapRules(options, _settings, State);
-        _assembly = new Assembly(options, _settings, State, _dutyLog, _contacts, _rules, () => Incarnation);
+        _assembly = new Assembly(
+            options, _settings, State, _dutyLog, _contacts, _rules, () => Incarnation, at => _grantor!.MayGrant(at));
         _assemblyNews = new AssemblyNews(State, _dutyLog, _reads, _contacts, _assembly);
         _grantor = new LeaseGrantor(options.Self, _settings, State, _dutyLog, _contacts, _assembly, options.Mutations);
-        _holder = new LeaseHolder(options.Self, _settings, State, _dutyLog, options.Mutations);
+        _holder = new LeaseHolder(options.Self, _settings, State, _dutyLog, options.Mutations, _grantor);
         _kubelets = new KubeletWatch(_settings, State, Effects.KubeletProbes);
         _peerKubelet = new KubeletWatch(_settings, State, Effects.KubeletProbes);
         Allowances allowances = new(options, _settings, State, _dutyLog, _contacts, _assembly, _kubelets, now);
-        _detector = new Detector(options.Self, options, _settings, State, _dutyLog, _contacts, _grantor, _formerLeases, allowances);
+        _detector = new Detector(
+            options.Self, options, _settings, State, _dutyLog, _contacts, _grantor, _formerLeases, allowances);
         _catchUps = new CatchUpWatch(_settings, State, _dutyLog, _contacts);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
-        _listener = new Listener(options.Self, _settings, State);
-        _witness = new DeviceWitness(options.Self, State, _listener, options.Mutations);
+        Listener listener = new(options.Self, _settings, State);
+        _witness = new DeviceWitness(options.Self, State, listener, options.Mutations);
         _inquiry = new PowerInquiry(options, State, _dutyLog, levels, _witness);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _lateSwitchOffs = new LateSwitchOffs(State, planner);
         _workloads = new WorkloadSteward(options, State);
         PeerSilence silence = new(options.Self, _settings, State, _dutyLog, _contacts);
         _standoff = new TwoNodeStandoff(
-            options, _settings, State, _dutyLog, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels, silence,
-            new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet);
+            options, _settings, State, _dutyLog, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels,
+            silence, new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet);
         QuorumGuard guard = new(_dutyLog, _settings, State);
         _supervisor = new FenceSupervisor(
             options.Self, options, _settings, State, _dutyLog, _grantor, _assembly, _standoff, planner, guard, _kubelets,
@@ -132,36 +125,68 @@ public sealed partial class ClusterNode
             _supervisor.Ahead = Effects.FenceOrders;
         }
 
-        _features = new FeatureSteward(options, _settings, State, _dutyLog, _grantor);
         MemberPenalties penalties = new(State, _settings, _dutyLog, options.Mutations);
-        _groups = new GroupSupervisor(State, _grantor, penalties, options.Mutations);
-        _cuts = new CutWatch(State, _settings, penalties);
+        GroupSupervisor groups = new(State, _grantor, penalties, options.Mutations);
         _cutProber = new CutProber(options.Self, State);
         _members = new MemberWatch(State, options.Mutations);
-        _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations);
-        _handovers = new HandoverSteward(options.Self, _settings, State, _dutyLog, _contacts, _grantor);
-        _settingsSteward = new SettingsSteward(options, State, _settings, _dutyLog, _grantor, _rules);
-        _joiner = new Joiner(options, State, _dutyLog);
+        _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations, _rules);
+        HandoverSteward handovers = new(options.Self, _settings, State, _dutyLog, _contacts, _grantor);
+        _joiner = new Joiner(options, State, _dutyLog, Effects);
         _lastVote = new LastVote(options, _settings, State, IsGuarded);
-        _resumer = new Resumer(options, State, _dutyLog, now);
+        _resumer = new Resumer(options, State, _dutyLog, now, _joiner);
         _restart = new RestartAnnouncer(options.Self, _settings, State, _dutyLog, _holder);
         _guard = new GuardTeller(options, State);
         _extender = new GuardExtender(State, _holder, IsGuarded);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
-        _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
-        _unfencer = new Unfencer(State, _dutyLog, _grantor, planner);
-        _stability = new StabilityWatch(State, _dutyLog, _grantor);
-        _bursts = new BurstWatch(State, _dutyLog, _grantor);
-        _emptyGroups = new EmptyGroupWatch(State, _dutyLog, _grantor);
-        _copies = new CopyWatch(_settings, State, _dutyLog, _contacts, _grantor);
-        _drills = new DrillSteward(_settings, State, _dutyLog, _contacts, _grantor, options.ReleaseWait);
+        _evidence = new EvidenceJudge(State, _settings, _witness, listener, options.Mutations, ReportAttempt);
         _stalls = new LogStallWatch(options.Self, _settings, State, _dutyLog, options.Mutations);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, _dutyLog);
         _stop = new NoQuorumStop(_settings, options);
-        _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, _dutyLog, now);
+        _timekeeper = new Timekeeper(
+            options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, _dutyLog, now);
         _dispatcher = new PeerDispatcher(
-            options, log, Effects, _contacts, _grantor, _holder, _detector, _listener, _handovers, _standoff, _stalls, _catchUps);
-        _waits = new WaitReporter(State, log, _assembly, _stalls, _standoff, _groups, _supervisor);
+            options, log, Effects, _contacts, _grantor, _holder, _detector, listener, handovers, _standoff, _stalls, _catchUps);
+        _waits = new WaitReporter(State, log, _assembly, _stalls, _standoff, groups, _supervisor);
+
+        // The order decides that of messages, requests and proposals.
+        _duties =
+        [
+            _timekeeper,
+            _evidence,
+            _witness,
+            _requests,
+            _reads,
+            _holder,
+            _resumer,
+            _restart,
+            _stop,
+            _orders,
+            _standoff,
+            _inquiry,
+            new CopyWatch(_settings, State, _dutyLog, _contacts, _grantor),
+            _detector,
+            _supervisor,
+            new Unfencer(State, _dutyLog, _grantor, planner),
+            new StabilityWatch(State, _dutyLog, _grantor),
+            new EmptyGroupWatch(State, _dutyLog, _grantor),
+            new BurstWatch(State, _dutyLog, _grantor),
+            new DrillSteward(_settings, State, _dutyLog, _contacts, _grantor, options.ReleaseWait),
+            new FeatureSteward(options, _settings, State, _dutyLog, _grantor),
+            _assembly,
+            groups,
+            _members,
+            new CutWatch(State, _settings, penalties, _grantor),
+            _cutProber,
+            _voters,
+            handovers,
+            new SettingsSteward(options, State, _settings, _dutyLog, _grantor, _rules),
+            _workloads,
+            _guard,
+            _extender,
+            _lastVote,
+            _joiner,
+            _stalls,
+        ];
         _lastSeen = now;
 
         // An engine that starts from a snapshot hands it out at once: a state that does not fit this configuration or this build stops the start.
@@ -407,15 +432,11 @@ public sealed partial class ClusterNode
             return;
         }
 
-        _detector.Forgive(now);
-        _holder.Stalled(gap, now);
-        _standoff.Forgive(gap, now);
-        _listener.Forgive(now);
-        _stalls.Forgive(now);
-        _groups.Reset();
-        _members.Stalled(gap, now);
-        _cuts.Stalled(now);
-        _stop.Stalled(now);
+        foreach (IDuty duty in _duties)
+        {
+            duty.Paused(gap, now);
+        }
+
         if (gap >= _settings.Timing.ElectionTimeoutMin)
         {
             Log.Abdicate(now);

@@ -7,7 +7,8 @@ namespace Cluster.Membership;
 /// Prepares an orderly restart: commits the announcement, then transfers leadership. An announcement that this process does not
 /// want, because it has resumed the incarnation or has called the restart off, is ended as soon as the node has a lease.
 /// </summary>
-internal sealed class RestartAnnouncer(NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, LeaseHolder holder)
+internal sealed class RestartAnnouncer(
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, LeaseHolder holder) : IDuty
 {
     /// <summary>After so many maximum election timeouts a leader exits anyway, at the cost of an election.</summary>
     private const int TransferTimeouts = 6;
@@ -22,13 +23,12 @@ internal sealed class RestartAnnouncer(NodeId self, SettingsInForce settings, Cl
     private int _transfers;
 
     /// <summary>Whether a restart is being prepared.</summary>
-    public bool IsWanted => _grace > TimeSpan.Zero;
+    private bool IsWanted => _grace > TimeSpan.Zero;
 
     /// <param name="grace">How long the others are to wait; zero calls the restart off.</param>
     public void Want(TimeSpan grace) => (_grace, _refusal, _announcedAt, _isAnnouncement) = (grace, null, null, false);
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request, CommandOutcome outcome, MonotonicTime now)
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now)
     {
         if (request != _request)
         {
@@ -42,10 +42,20 @@ internal sealed class RestartAnnouncer(NodeId self, SettingsInForce settings, Cl
         }
     }
 
-    /// <param name="now">The time.</param>
-    /// <param name="own">What the state knows of this node, while it is a member; null otherwise.</param>
-    /// <param name="submit">Brings a command to the leader.</param>
-    public void Tick(MonotonicTime now, NodeRecord? own, Func<Command, ulong> submit)
+    bool IDuty.IsIdle => !IsWanted;
+
+    public void Tick(IDutyHost host, MonotonicTime now)
+    {
+        NodeRecord? own = host.Member;
+        Announce(own, now, host.Submit);
+        if (Mutants.IsOn(state.RestartMutations, RestartMutations.LeaseThroughGrace) && own is { IsRestarting: true })
+        {
+            LeaseGrant grant = new(own.Id, own.Id, own.Incarnation, now, own.Incarnation, own.RestartGrace);
+            holder.Receive(grant, own.Incarnation, now);
+        }
+    }
+
+    private void Announce(NodeRecord? own, MonotonicTime now, Func<Command, ulong> submit)
     {
         // One request at a time, so that an end never overtakes its announcement.
         if (own is null || _request != 0)

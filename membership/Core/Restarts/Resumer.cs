@@ -7,7 +7,8 @@ namespace Cluster.Membership;
 /// Takes over the incarnation that an earlier daemon ran on this boot (<see cref="MembershipOptions.Resumes"/>). Until the log
 /// has decided, the node is no member and has no lease, and its local members keep what they hold.
 /// </summary>
-internal sealed class Resumer(MembershipOptions options, ClusterState state, DutyLog log, MonotonicTime start)
+internal sealed class Resumer(
+    MembershipOptions options, ClusterState state, DutyLog log, MonotonicTime start, Joiner joiner) : IDuty
 {
     private ulong _request;
     private string? _refusal;
@@ -29,8 +30,7 @@ internal sealed class Resumer(MembershipOptions options, ClusterState state, Dut
         FormerLease = isMember ? FormerLease : MonotonicTime.DistantPast;
     }
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request, CommandOutcome outcome)
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now)
     {
         if (request == _request)
         {
@@ -43,12 +43,11 @@ internal sealed class Resumer(MembershipOptions options, ClusterState state, Dut
         }
     }
 
-    /// <returns>Why the incarnation can't be resumed, once; otherwise null.</returns>
-    public string? Tick(ulong nonce, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (Pending == Incarnation.None)
         {
-            return null;
+            return;
         }
 
         // The state may be behind, so only what no later entry can undo is a reason to give up unasked.
@@ -64,7 +63,9 @@ internal sealed class Resumer(MembershipOptions options, ClusterState state, Dut
         if ((hasEnded ? "the node was declared down meanwhile" : _refusal) is { } refusal)
         {
             MembershipChanged(isMember: false);
-            return $"the daemon was restarted, and could not resume its incarnation: {refusal}";
+            host.Effects.IncarnationEnded = $"the daemon was restarted, and could not resume its incarnation: {refusal}";
+            joiner.BeginNewLife();
+            return;
         }
 
         if (_request == 0 && !log.Status.Leader.IsNone)
@@ -74,14 +75,12 @@ internal sealed class Resumer(MembershipOptions options, ClusterState state, Dut
                 Node = options.Self.Value,
                 Incarnation = Pending.Value,
                 Resumptions = own?.Incarnation == Pending ? own.Resumptions : 0,
-                Nonce = nonce,
+                Nonce = joiner.Nonce,
                 BootId = options.BootId,
                 ApiUrl = options.ApiUrl,
                 FeatureLevel = options.FeatureLevel,
             };
-            _request = submit(new Command { NodeResume = resume });
+            _request = host.Submit(new Command { NodeResume = resume });
         }
-
-        return null;
     }
 }

@@ -8,14 +8,15 @@ namespace Cluster.Membership;
 /// <see cref="FeatureLevels.Baseline"/> at once. Before it goes further, nodes that have not joined yet get the startup grace to
 /// say what they understand; one that comes later must understand what is used by then.
 /// </summary>
-internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor)
+internal sealed class FeatureSteward(
+    MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor) : IDuty
 {
     private static readonly TimeSpan s_maxWaitForLog = TimeSpan.FromSeconds(10);
     private readonly Proposal _proposal = new(log);
     private MonotonicTime? _dueSince;
     private uint _proposed;
 
-    public void Tick(MonotonicTime now)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (state.FeatureLevel >= options.FeatureLevel || !grantor.MayGrant(now))
         {

@@ -9,11 +9,11 @@ namespace Cluster.Membership;
 /// </summary>
 internal sealed class SettingsSteward(
     MembershipOptions options, ClusterState state, SettingsInForce settings, DutyLog log, LeaseGrantor grantor,
-    BootstrapRules rules)
+    BootstrapRules rules) : IDuty
 {
     private readonly Proposal _proposal = new(log);
 
-    public void Tick(MonotonicTime now)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         // Until all nodes understand what is configured here, each goes by its own configuration.
         if (state.Settings.Version != 0 || !rules.MayPropose || !_proposal.IsDue(now) || !grantor.MayGrant(now))

@@ -10,7 +10,7 @@ namespace Cluster.Membership;
 /// The length of the lease does not wait for the disk: a leader grants, and declares down, by the settings that it has applied, as the argument of
 /// <see cref="FormerLeases"/> needs it.
 /// </remarks>
-internal sealed class Timekeeper
+internal sealed class Timekeeper : IDuty
 {
     private readonly ClusterState _state;
     private readonly SettingsInForce _settings;
@@ -43,7 +43,7 @@ internal sealed class Timekeeper
         _formerUntil = now + start.Patience;
     }
 
-    public void Tick(MonotonicTime now, NodeEffects effects)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (_state.Settings.Version < _stored.Version)
         {
@@ -67,7 +67,7 @@ internal sealed class Timekeeper
         if (_asked is null && want != _stored)
         {
             _asked = want;
-            effects.TimingToStore = want;
+            host.Effects.TimingToStore = want;
         }
     }
 

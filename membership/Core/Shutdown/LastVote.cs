@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Keeps a node that has left voting until the remaining members have left too, or have a majority of their own.
 /// See docs/decisions/0017-the-last-nodes-keep-their-quorum.md.
 /// </summary>
-internal sealed class LastVote(MembershipOptions options, SettingsInForce settings, ClusterState state, bool isGuarded)
+internal sealed class LastVote(MembershipOptions options, SettingsInForce settings, ClusterState state, bool isGuarded) : IDuty
 {
     /// <summary>A battery may be running out, or a script may wait for this machine before it stops the next.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(20);
@@ -27,10 +27,9 @@ internal sealed class LastVote(MembershipOptions options, SettingsInForce settin
     private bool _hasHandedOver;
     private ulong _request;
 
-    /// <param name="own">This node while it is a member; null otherwise.</param>
-    /// <param name="submit">Brings a command to the leader.</param>
-    public void Tick(NodeRecord? own, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        NodeRecord? own = host.Member;
         _isOrdered = own?.IsShuttingDown ?? _isOrdered;
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.StayStranded))
         {
@@ -39,12 +38,13 @@ internal sealed class LastVote(MembershipOptions options, SettingsInForce settin
 
         if (_request == 0 && own is { IsStranded: true } && state.Shutdown.MembersHaveQuorum)
         {
-            _request = submit(new Command { StrandingEnd = new() { Node = own.Id.Value, Incarnation = own.Incarnation.Value } });
+            _request = host.Submit(
+                new Command { StrandingEnd = new() { Node = own.Id.Value, Incarnation = own.Incarnation.Value } });
         }
     }
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request) => _request = request == _request ? 0 : _request;
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now) =>
+        _request = request == _request ? 0 : _request;
 
     /// <inheritdoc cref="ClusterNode.EndVoting"/>
     public VoteStage End(NodeRecord own, bool knowsOfQuorum, MonotonicTime now, Func<Command, ulong> submit)

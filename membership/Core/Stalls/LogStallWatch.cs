@@ -6,7 +6,7 @@ namespace Cluster.Membership;
 /// The duty that keeps a stall of the replicated log from being silent (L4). Heartbeats and leases are small datagrams that wait
 /// for no disk, so they go on when entries do not. It sends and changes nothing before something has waited for seconds.
 /// </summary>
-internal sealed class LogStallWatch
+internal sealed class LogStallWatch : IDuty
 {
     private readonly NodeId _self;
     private readonly DutyLog _log;
@@ -35,11 +35,9 @@ internal sealed class LogStallWatch
     /// <inheritdoc cref="StallStepDown.IsStandingBack"/>
     public bool IsStandingBack(MonotonicTime now) => _stepDown.IsStandingBack(now);
 
-    /// <inheritdoc cref="StallReporter.RequestDecided"/>
-    public void RequestDecided() => _reporter.RequestDecided();
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now) => _reporter.RequestDecided();
 
-    /// <inheritdoc cref="StallTimer.Forgive"/>
-    public void Forgive(MonotonicTime now)
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now)
     {
         Disk.Forgive(now);
         _commits.Forgive(now);
@@ -77,11 +75,7 @@ internal sealed class LogStallWatch
         }
     }
 
-    /// <param name="now">The time.</param>
-    /// <param name="hasLease">Whether this node holds a lease.</param>
-    /// <param name="hasRequests">Whether requests of this node wait to be decided.</param>
-    /// <param name="messages">Takes notices, reports and probes.</param>
-    public void Tick(MonotonicTime now, bool hasLease, bool hasRequests, List<PeerMessage> messages)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (now < _checkAt)
         {
@@ -98,8 +92,8 @@ internal sealed class LogStallWatch
         }
 
         LogStall? found = status.IsLeader
-            ? Lead(status, now, messages)
-            : _reporter.Check(status, hasLease, hasRequests, now, messages);
+            ? Lead(status, now, host.Effects.StallMessages)
+            : _reporter.Check(status, now < host.LeaseDeadline, host.HasRequests, now, host.Effects.StallMessages);
         if (Mutants.IsOn(_mutations, MembershipMutations.HideStalls))
         {
             found = null;

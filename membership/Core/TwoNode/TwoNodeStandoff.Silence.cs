@@ -49,9 +49,9 @@ internal sealed partial class TwoNodeStandoff
     public NodeId MayStillBeStopped(MonotonicTime now) => now < _mayActUntil ? _peer : NodeId.None;
 
     /// <summary>This process was stalled: the silence may be its own.</summary>
-    public void Forgive(TimeSpan stall, MonotonicTime now)
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now)
     {
-        silence.Stalled += stall;
+        silence.Stalled += gap;
         foreach (NodeId node in _heard.Keys.ToArray())
         {
             _heard[node] = now;

@@ -36,7 +36,7 @@ internal sealed partial class TwoNodeStandoff(
     PeerSilence silence,
     FenceTurns turns,
     PowerInquiry inquiry,
-    KubeletWatch kubelet)
+    KubeletWatch kubelet) : IDuty
 {
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private Phase _phase;
@@ -140,12 +140,13 @@ internal sealed partial class TwoNodeStandoff(
         }
     }
 
-    public void Tick(MonotonicTime now, Incarnation ownLife, NodeEffects effects, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        Incarnation ownLife = host.Incarnation;
         NotePair(now);
         _hasNoticedRestart = _hasNoticedRestart && !HasQuorum(now);
         turns.NoticeSettings(log.Status.IsLeader, log.Status.IsLeader ? log.Status.ConfirmedAt : holder.GrantedAsOf, now);
-        silence.Record(HasQuorum(now), now, submit);
+        silence.Record(HasQuorum(now), now, host.Submit);
         inquiry.SilentPeer = turns.HasTolerance && Opponent(now) is { } peer && MayAct(peer.Id, ownLife) ? peer.Id : NodeId.None;
         AskKubelet(now);
         _window.Tick(now);
@@ -165,10 +166,10 @@ internal sealed partial class TwoNodeStandoff(
                 TakeWord();
                 break;
             case Phase.Noted when log.Status.DurableStandoff == _intent:
-                Order(now, effects.FenceOrders);
+                Order(host, now);
                 break;
             case Phase.Ordered when HasMetAgain(now):
-                CallBack(now, effects.FenceCancels);
+                CallBack(now, host.Effects.FenceCancels);
                 break;
             case Phase.Ordered when now > _orderedAt + _deadline + s_reportGrace:
                 Fail($"attempt {_intent.Attempt} was not reported in time", now);
@@ -183,7 +184,7 @@ internal sealed partial class TwoNodeStandoff(
                 break;
         }
 
-        AskForSignOfLife(now, effects.Messages);
+        AskForSignOfLife(now, host.Effects.Messages);
     }
 
     private void Watch(MonotonicTime now, Incarnation ownLife)
@@ -294,7 +295,7 @@ internal sealed partial class TwoNodeStandoff(
         return $"{peer.Name} to come back or to be proven off: {why}";
     }
 
-    private void Order(MonotonicTime now, List<FenceOrder> orders)
+    private void Order(IDutyHost host, MonotonicTime now)
     {
         IReadOnlyList<FenceLevel> levels = LevelsOf(_peer);
         if (levels.Count == 0)
@@ -314,7 +315,7 @@ internal sealed partial class TwoNodeStandoff(
         _mayActUntil = now + _deadline;
         _hasSpoken = false;
         _phase = Phase.Ordered;
-        orders.Add(new FenceOrder(
+        FenceOrder order = new(
             default, (uint)_intent.Attempt, state.FindNode(_peer)!.Name, _level.Number, AttemptAction.SwitchOff, _deadline)
         {
             Devices = _level.Devices,
@@ -322,7 +323,8 @@ internal sealed partial class TwoNodeStandoff(
 
             // A watchdog that is not petted without a lease stops both of two that lost each other: nobody may count on the peer's and go on.
             Guard = new TargetGuard(_life, TimeSpan.Zero, settings.Timing.LeaseBound, settings.Timing.ClockRateBound),
-        });
+        };
+        host.Order(order, now);
     }
 
     private void Fail(string trouble, MonotonicTime now)

@@ -14,7 +14,7 @@ namespace Cluster.Membership;
 /// </para>
 /// </remarks>
 internal sealed class HandoverSteward(
-    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor) : IDuty
 {
     /// <summary>How long one leads before it hands over for this reason, and before it tries again.</summary>
     internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
@@ -38,7 +38,7 @@ internal sealed class HandoverSteward(
     private TimeSpan Step => settings.Timing.LeaseBound < s_maxStep ? settings.Timing.LeaseBound : s_maxStep;
 
     /// <summary>A new tenure begins: what was seen in an earlier one does not count.</summary>
-    public void Reset()
+    void IDuty.TenureBegan()
     {
         Forget();
         _notBefore = log.Status.LeaderSince + s_pauseWhileLocksWait;
@@ -53,10 +53,7 @@ internal sealed class HandoverSteward(
         }
     }
 
-    /// <param name="now">The time.</param>
-    /// <param name="ownLife">This process's life as a member.</param>
-    /// <param name="messages">Takes the probes.</param>
-    public void Tick(MonotonicTime now, Incarnation ownLife, List<PeerMessage> messages)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         if (now < _lookAgainAt || !grantor.IsGranting(now))
         {
@@ -64,7 +61,7 @@ internal sealed class HandoverSteward(
         }
 
         _lookAgainAt = now + settings.Timing.HeartbeatInterval;
-        FindCutOff(now, ownLife);
+        FindCutOff(now, host.Incarnation);
         if (_cutOff.Count == 0)
         {
             Forget();
@@ -89,7 +86,7 @@ internal sealed class HandoverSteward(
 
         if (!_candidate.IsNone)
         {
-            Try(now, messages);
+            Try(now, host.Effects.Messages);
         }
     }
 

@@ -7,7 +7,8 @@ namespace Cluster.Membership;
 /// leads then; see <see cref="VoterPlan"/>.
 /// </summary>
 internal sealed class VoterSteward(
-    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor, QuorumGuard guard, MembershipMutations mutations)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor, QuorumGuard guard,
+    MembershipMutations mutations, BootstrapRules rules) : IDuty
 {
     private static readonly TimeSpan s_pauseAfterRefusal = TimeSpan.FromSeconds(1);
     private readonly SortedDictionary<NodeId, (Incarnation Life, MonotonicTime Since)> _absent = [];
@@ -20,15 +21,16 @@ internal sealed class VoterSteward(
     public string Refusal { get; private set; } = "";
 
     /// <summary>A new tenure begins: who was seen to be away is seen anew.</summary>
-    public void Reset()
+    void IDuty.TenureBegan()
     {
         _absent.Clear();
         _wanted = null;
     }
 
-    public void Tick(MonotonicTime now)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
-        if (now < _lookAgainAt || state.FeatureLevel < FeatureLevels.Membership || !grantor.MayGrant(now))
+        // While the rules are pending, it is not known which nodes are arbiters.
+        if (now < _lookAgainAt || state.FeatureLevel < FeatureLevels.Membership || rules.ArePending || !grantor.MayGrant(now))
         {
             return;
         }

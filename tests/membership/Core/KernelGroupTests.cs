@@ -225,9 +225,9 @@ public sealed class KernelGroupTests
         List<GroupReport> reports = [];
         watch.Reported(new LocalMemberReport("locks", new MemberId(_first), "k1", true, [], [_second]), start);
 
-        watch.Tick(start + MemberWatch.HungAfter, Submit);
+        watch.Look(start + MemberWatch.HungAfter, Submit);
         Assert.Empty(reports);
-        watch.Tick(start + (2 * MemberWatch.HungAfter), Submit);
+        watch.Look(start + (2 * MemberWatch.HungAfter), Submit);
         Assert.True(Assert.Single(reports).Hung);
 
         ulong Submit(Command command)

@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// A question belongs to one silence of one incarnation, and is cancelled with it.
 /// </summary>
 internal sealed class PowerInquiry(
-    MembershipOptions options, ClusterState state, DutyLog log, TargetLevels levels, DeviceWitness witness)
+    MembershipOptions options, ClusterState state, DutyLog log, TargetLevels levels, DeviceWitness witness) : IDuty
 {
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
 
@@ -31,18 +31,17 @@ internal sealed class PowerInquiry(
     public StopSign? PeerSign => _ofPeer is { } watch && Subject(watch) is { } node && watch.Sign is { } sign
         && StopSigns.IsCurrent(sign, node, state.Topology) ? sign : null;
 
-    /// <param name="now">The time.</param>
-    /// <param name="hasLease">Whether this node holds its lease. Without one, the suspicions that it knows may be over.</param>
-    /// <param name="effects">Takes questions and their cancellations.</param>
-    public void Tick(MonotonicTime now, bool hasLease, NodeEffects effects)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        // Without a lease, the suspicions that this node knows may be over.
+        bool hasLease = host.Member is not null && host.IsQuorate(now);
         Notice(now);
         for (int i = _watches.Count - 1; i >= 0; i--)
         {
             Watch watch = _watches[i];
             NodeRecord? node = Subject(watch);
             bool isOpen = node is not null && (watch == _ofPeer ? PeerSign is null : node.SignOfDeath.Length == 0);
-            Cancel(watch, isOpen ? now : MonotonicTime.DistantFuture, effects.PowerQuestionCancels);
+            Cancel(watch, isOpen ? now : MonotonicTime.DistantFuture, host.Effects.PowerQuestionCancels);
             if (node is null)
             {
                 _watches.RemoveAt(i);
@@ -55,7 +54,7 @@ internal sealed class PowerInquiry(
             if (round > watch.Round && (hasLease || watch == _ofPeer))
             {
                 watch.Round = round;
-                Ask(watch, node, isOpen ? levels.Of(node.Id) : [], now, effects.PowerQuestions);
+                Ask(watch, node, isOpen ? levels.Of(node.Id) : [], now, host.Effects.PowerQuestions);
             }
         }
     }

@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// count here at once, before they are committed: one of two nodes must fence without a quorum, and a cluster with older
 /// builds can't record them at all.
 /// </summary>
-internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener listener, MembershipMutations mutations)
+internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener listener, MembershipMutations mutations) : IDuty
 {
     /// <summary>
     /// How long a machine may run on after its power is cut: a reading in that moment says nothing against the device.
@@ -23,8 +23,7 @@ internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener li
     private ulong _request;
     private ulong _doubts;
 
-    /// <summary>Whether a node is being listened to.</summary>
-    public bool IsListening => _offReadings.Count > 0;
+    bool IDuty.IsIdle => _offReadings.Count == 0;
 
     public ReadingStart? Begin(DeviceKey device, string target) => state.FindNode(target) is not { } node
         ? null
@@ -170,7 +169,9 @@ internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener li
         && (state.FeatureLevel < FeatureLevels.EarnedEvidence
             || !_notes.Exists(note => note.Target == start.Target.Value && DeviceKey.Of(note) == start.Device));
 
-    public void Tick(MonotonicTime now, List<PeerMessage> messages, Func<Command, ulong> submit)
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now) => listener.Forgive(now);
+
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         for (int i = _offReadings.Count - 1; i >= 0; i--)
         {
@@ -186,7 +187,7 @@ internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener li
             }
             else
             {
-                listener.Ask(start.Target, now, messages);
+                listener.Ask(start.Target, now, host.Effects.Messages);
             }
         }
 
@@ -196,16 +197,15 @@ internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener li
         if (_notes.Count > 0 && _request == 0 && state.FeatureLevel >= FeatureLevels.EarnedEvidence)
         {
             _sent = [.. _notes.Take(DeviceRules.MaxNotesInAReport)];
-            _request =
-                submit(new Command { RequiredLevel = FeatureLevels.EarnedEvidence, DeviceReport = new() { Notes = { _sent } } });
+            _request = host.Submit(
+                new Command { RequiredLevel = FeatureLevels.EarnedEvidence, DeviceReport = new() { Notes = { _sent } } });
         }
     }
 
     /// <summary>Readiness must not get ahead of the evidence, so a path report carries the notes that have waited.</summary>
     public void Attach(PathReport? report) => report?.Notes.AddRange(_batched.All);
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request)
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now)
     {
         if (request == _request)
         {

@@ -19,7 +19,7 @@ internal sealed class EvidenceJudge(
     DeviceWitness witness,
     Listener listener,
     MembershipMutations mutations,
-    Action<OperationId, uint, AttemptOutcome, List<DeviceNote>, MonotonicTime> report)
+    Action<OperationId, uint, AttemptOutcome, List<DeviceNote>, MonotonicTime> report) : IDuty
 {
     private readonly List<Attempt> _attempts = [];
     private readonly SortedSet<(ulong Operation, uint Attempt)> _ofSilentTargets = [];
@@ -110,7 +110,7 @@ internal sealed class EvidenceJudge(
         End(attempt, outcome, unfinished, DeviceStanding.StandingOffUnfinished, now);
     }
 
-    public void Tick(MonotonicTime now, List<PeerMessage> messages)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
         for (int i = _attempts.Count - 1; i >= 0; i--)
         {
@@ -142,7 +142,7 @@ internal sealed class EvidenceJudge(
             }
             else
             {
-                listener.Ask(attempt.Target, now, messages);
+                listener.Ask(attempt.Target, now, host.Effects.Messages);
             }
         }
     }

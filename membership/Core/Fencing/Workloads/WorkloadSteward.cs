@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>Declares this node's workload and kubelet, knows whether it acts in releases, and times the power-on (S10).</summary>
-internal sealed class WorkloadSteward(MembershipOptions options, ClusterState state)
+internal sealed class WorkloadSteward(MembershipOptions options, ClusterState state) : IDuty
 {
     /// <summary>About the least time from a power-on by hand, which the cluster does not see, to running pods.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(20);
@@ -17,11 +17,9 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
     private LogIndex _observed;
     private ulong _request;
 
-    /// <param name="now">This machine's clock.</param>
-    /// <param name="own">What the state knows of this node, while it is a member; null otherwise.</param>
-    /// <param name="submit">Brings a command to the leader.</param>
-    public void Tick(MonotonicTime now, NodeRecord? own, Func<Command, ulong> submit)
+    public void Tick(IDutyHost host, MonotonicTime now)
     {
+        NodeRecord? own = host.Member;
         Observe(now);
         if (own is null || _request != 0 || (own.HasWorkload, own.Kubelet) == (options.HasWorkload, options.Kubelet)
             || state.FeatureLevel < FeatureLevels.Tolerance)
@@ -29,7 +27,7 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
             return;
         }
 
-        _request = submit(new Command
+        _request = host.Submit(new Command
         {
             WorkloadDeclare = new()
             {
@@ -41,8 +39,8 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
         });
     }
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request) => _request = request == _request ? 0 : _request;
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now) =>
+        _request = request == _request ? 0 : _request;
 
     /// <summary>Whether a reboot's power-on must wait. The wait is bounded, as the orchestrator may need that machine.</summary>
     public bool KeepsOff(NodeId node, MonotonicTime now)
