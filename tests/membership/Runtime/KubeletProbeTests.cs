@@ -38,6 +38,11 @@ public sealed class KubeletProbeTests
         using Socket kubelet = Bound();
         kubelet.Listen();
         await using TestCluster cluster = new(engine: engine);
+        foreach (TestNode each in cluster.Nodes)
+        {
+            each.Options = each.Options with { Timing = TestCluster.Timing with { Tolerance = TimeSpan.Zero } };
+        }
+
         (TestNode node, TestNode witness) = (cluster[3], cluster[1]);
         node.Options = node.Options with { Kubelet = $"{kubelet.LocalEndPoint}" };
         await Task.WhenAll(cluster.Nodes.Select(each => each.StartAsync()));

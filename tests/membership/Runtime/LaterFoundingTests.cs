@@ -12,13 +12,16 @@ public sealed class LaterFoundingTests
     private const string Refusal = "refuses it permanently";
     private static readonly TimeSpan s_settledAfter = TimeSpan.FromSeconds(1);
 
+    // A node whose lease lapses, even for a moment, is no longer settled and gives way to the other cluster.
+    private static readonly MembershipTiming s_timing = TestCluster.Timing with { Lease = TimeSpan.FromSeconds(5) };
+
     [Fact]
     public async Task What_a_healthy_cluster_has_refused_does_not_end_it_in_a_weak_moment_and_a_later_founding_does()
     {
         await using TestCluster cluster = new();
         foreach (TestNode node in cluster.Nodes)
         {
-            node.Options = node.Options with { SettledAfter = s_settledAfter };
+            node.Options = node.Options with { SettledAfter = s_settledAfter, Timing = s_timing };
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
@@ -26,6 +29,8 @@ public sealed class LaterFoundingTests
         await Eventually.Holds(() => cluster.Nodes.All(node => node.Runtime.Status.FeatureLevel == FeatureLevels.Understood), "the level to be raised");
         TestNode[] healthy = [cluster[2], cluster[3]];
         await RecoverAsync(cluster[1]);
+        MonotonicTime oldLeasesEnd = BootTime.Now + s_timing.Lease;
+        await Eventually.Holds(() => healthy.All(node => node.Runtime.LeaseDeadline > oldLeasesEnd), "leases without n1");
         await Eventually.Holds(() => healthy.All(node => BootTime.Now > node.Runtime.Status.QuorateSince + s_settledAfter), "the others to have had a quorum for long");
         await cluster[1].StartAsync();
         foreach (TestNode node in healthy)

@@ -37,7 +37,7 @@ public sealed class RestartTests
         (Incarnation incarnation, IReadOnlyList<GroupChange> changes) = (node.Runtime.Status.Incarnation, member.Changes());
 
         await ExitAsync(node, s_grace);
-        await Eventually.Holds(() => BootTime.Now > member.Client.Lease.Deadline + TestCluster.Timing.Lease, "a lease more");
+        await Eventually.Holds(() => BootTime.Now > member.Client.Lease.Deadline + TestCluster.Timing.Tolerance, "the tolerance");
         Assert.False(member.Client.Lease.IsHeld);
         await node.StartDaemonAsync();
         await Eventually.Holds(() => member.Client.Lease.IsHeld, "the lease to come back");

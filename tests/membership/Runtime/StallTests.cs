@@ -13,6 +13,7 @@ namespace Cluster.Runtime.Tests;
 /// </summary>
 [Collection(nameof(Apart))]
 [Tier(Tier.Default)]
+[Exclusive]
 public sealed class StallTests
 {
     private const int MinLooks = 100;

@@ -37,6 +37,7 @@ internal sealed class TestCluster : IAsyncDisposable
         ElectionTimeoutMax = TimeSpan.FromMilliseconds(900),
         Lease = TimeSpan.FromMilliseconds(2000),
         StallThreshold = TimeSpan.FromMilliseconds(450),
+        Tolerance = TimeSpan.FromSeconds(4),
     };
 
     public IReadOnlyList<TestNode> Nodes { get; }
