@@ -5,7 +5,7 @@ namespace Cluster.Transport.Tests;
 
 public sealed class FrameConnectionTests
 {
-    private static readonly CancellationToken Deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20)).Token;
+    private static CancellationToken Deadline => new CancellationTokenSource(Eventually.Deadline).Token;
 
     [Theory]
     [InlineData(false)]

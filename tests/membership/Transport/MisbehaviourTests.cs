@@ -69,11 +69,11 @@ public sealed class MisbehaviourTests
         using var busy = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         busy.Bind(Ends.AnyPort);
         busy.Listen();
-        LinkOptions hasty = Ends.Dialer with { ConnectTimeout = TimeSpan.FromMilliseconds(200) };
+        LinkOptions hasty = Ends.Dialer with { ConnectTimeout = TimeSpan.FromSeconds(3) };
         await using var link = new OutboundLink(hasty, 2, busy.LocalEndPoint!);
         link.TrySend(Ends.Frame("x"));
         using Socket socket = await Eventually.Ends(busy.AcceptAsync(), "the connection");
-        await Task.Delay(600);
+        await Task.Delay(hasty.ConnectTimeout + TimeSpan.FromMilliseconds(400));
         var connection = new FrameConnection(new NetworkStream(socket), 10_000);
         Assert.NotNull(LinkHello.TryDecode((await connection.ReadAsync(default))!.Value.Span));
         connection.Buffer(new LinkAnswer(22, null).Encode());

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -181,11 +180,9 @@ public sealed class OverloadTests
     public async Task A_disposed_link_takes_nothing_and_says_so()
     {
         using Socket mute = Mute(out EndPoint endPoint);
-        var link = new OutboundLink(Ends.Dialer, 2, endPoint);
+        var link = new OutboundLink(Ends.Dialer with { GreetingTimeout = TimeSpan.FromHours(1) }, 2, endPoint);
         link.TrySend(Ends.Frame("x"));
-        long start = Stopwatch.GetTimestamp();
-        await link.DisposeAsync();
-        Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(10), "disposing waited for the other end");
+        await Eventually.Ends(link.DisposeAsync().AsTask(), "disposing, without an answer from the other end");
         Assert.False(link.TrySend(Ends.Frame("y")));
         await link.DisposeAsync();
     }

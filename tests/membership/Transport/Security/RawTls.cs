@@ -11,13 +11,13 @@ namespace Cluster.Transport.Tests.Security;
 [SuppressMessage("Security", "CA5359", Justification = "The other end's judgement is tested, not this one's")]
 internal static class RawTls
 {
-    private static readonly CancellationToken s_deadline = new CancellationTokenSource(TimeSpan.FromSeconds(60)).Token;
+    private static CancellationToken Deadline => new CancellationTokenSource(Eventually.Deadline).Token;
 
     /// <summary>Says a hello as node 1 and returns the answer.</summary>
     public static async Task<LinkAnswer?> GreetAsync(EndPoint listener, X509Certificate2? shown, SslProtocols protocols = SslProtocols.Tls13)
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(listener, s_deadline);
+        await socket.ConnectAsync(listener, Deadline);
         await using var tls = new SslStream(new NetworkStream(socket), false, (_, _, _, _) => true);
         await tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
@@ -26,17 +26,17 @@ internal static class RawTls
                 EnabledSslProtocols = protocols,
                 ClientCertificateContext = shown is null ? null : SslStreamCertificateContext.Create(shown, null, offline: true),
             },
-            s_deadline);
+            Deadline);
         var connection = new FrameConnection(tls, LinkHello.MaxBytes);
         connection.Buffer(new LinkHello(Ends.Dialer.Identity, 2, LinkPriority.Urgent).Encode());
-        await connection.FlushAsync(s_deadline);
-        return await connection.ReadAsync(s_deadline) is { } frame ? LinkAnswer.TryDecode(frame.Span) : null;
+        await connection.FlushAsync(Deadline);
+        return await connection.ReadAsync(Deadline) is { } frame ? LinkAnswer.TryDecode(frame.Span) : null;
     }
 
     /// <summary>Accepts one connection, showing a certificate, and returns the first frame.</summary>
     public static async Task<ReadOnlyMemory<byte>?> AcceptAsync(Socket listening, X509Certificate2 shown)
     {
-        using Socket socket = await listening.AcceptAsync(s_deadline);
+        using Socket socket = await listening.AcceptAsync(Deadline);
         await using var tls = new SslStream(new NetworkStream(socket), false, (_, _, _, _) => true);
         await tls.AuthenticateAsServerAsync(
             new SslServerAuthenticationOptions
@@ -45,8 +45,8 @@ internal static class RawTls
                 ServerCertificateContext = SslStreamCertificateContext.Create(shown, null, offline: true),
                 ClientCertificateRequired = true,
             },
-            s_deadline);
-        return await new FrameConnection(tls, LinkHello.MaxBytes).ReadAsync(s_deadline);
+            Deadline);
+        return await new FrameConnection(tls, LinkHello.MaxBytes).ReadAsync(Deadline);
     }
 
     public static Socket Listen(out EndPoint endPoint)
