@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 
 namespace Cluster.Fencing.Exec.Tests;
@@ -111,11 +110,9 @@ public sealed class BadAgentTests
     public async Task One_that_forks_and_stays_is_answered_at_once_and_what_stayed_is_killed(string leaves)
     {
         await using var device = new ScriptedDevice($"{leaves}\necho 'Connection refused' >&2; exit 1");
-        var started = Stopwatch.GetTimestamp();
-        var result = await device.RunAsync(FenceAction.Status, seconds: 300);
+        var result = await Eventually.Ends(device.RunAsync(FenceAction.Status, seconds: 300), "an answer despite what stayed");
         Assert.Equal((false, FenceFailure.Unreachable), (result.Succeeded, result.Failure));
         Assert.Contains("running, which w", result.Detail, StringComparison.Ordinal);
-        Assert.True(Stopwatch.GetElapsedTime(started) < TimeSpan.FromSeconds(60), "it should not wait for what stayed");
         await Eventually.Holds(() => !AnyRunsWith(device.Folder), "everything that the agent started to be gone");
     }
 

@@ -1,3 +1,5 @@
+using Cluster.Fencing.Tests;
+
 namespace Cluster.Fencing.Exec.Tests;
 
 /// <summary>Targets with several supplies, lists of targets, repeated orders, probes.</summary>
@@ -202,7 +204,7 @@ public sealed class PlugTests
             [("missing_as_off", "1"), ("allowMissingAsOff", "yes"), ("orderRetries", "0")]);
         foreach (var action in new[] { FenceAction.Off, FenceAction.Status })
         {
-            var result = await device.RunAsync(action, seconds: 3);
+            var result = await device.RunAsync(action, seconds: ShortDeadline.Seconds);
             Assert.Equal((succeeds, succeeds ? PowerState.Off : PowerState.Unknown), (result.Succeeded, result.Power));
         }
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Fencing.Tests;
 
 namespace Cluster.Fencing.Exec.Tests;
 
@@ -31,7 +32,7 @@ public sealed class ScriptedAgentTests
     public async Task An_agent_that_reports_success_while_the_target_stays_on_is_a_failure()
     {
         await using var device = new ScriptedDevice("exit 0");
-        var off = await device.RunAsync(FenceAction.Off, seconds: 3);
+        var off = await device.RunAsync(FenceAction.Off, seconds: ShortDeadline.Seconds);
         Assert.Equal(
             (false, FenceEvidence.None, FenceFailure.StillOn, PowerState.On), (off.Succeeded, off.Evidence, off.Failure, off.Power));
     }
@@ -43,7 +44,7 @@ public sealed class ScriptedAgentTests
             if [ $action = off ]; then [ -e $HERE/ordered ] && sleep 600; touch $HERE/ordered; fi
             exit 0
             """);
-        var off = await device.RunAsync(FenceAction.Off, seconds: 4);
+        var off = await device.RunAsync(FenceAction.Off, seconds: 1.5 * ShortDeadline.Seconds);
         Assert.Equal(2, device.Calls.Count(call => call == "off"));
         Assert.Equal((FenceFailure.StillOn, PowerState.On), (off.Failure, off.Power));
     }

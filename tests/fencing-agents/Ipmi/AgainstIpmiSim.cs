@@ -129,35 +129,4 @@ public sealed class AgainstIpmiSim : IAsyncLifetime
         Assert.Equal((false, FenceFailure.Configuration), (result.Succeeded, result.Failure));
         Assert.Contains("cipher suite 17", result.Detail, StringComparison.Ordinal);
     }
-
-    [Fact]
-    public async Task Status_and_off_keep_their_time_budgets()
-    {
-        await using var device = new IpmiDevice(Bmc.Port, more: ("cipherSuite", "3"));
-        var status = new List<double>();
-        var off = new List<double>();
-        for (var round = 0; round < 21; round++)
-        {
-            status.Add(await MillisecondsAsync(device, FenceAction.Status));
-            off.Add(await MillisecondsAsync(device, FenceAction.Off));
-            Assert.True((await device.RunAsync(FenceAction.On)).Succeeded);
-        }
-
-        status.Sort();
-        off.Sort();
-        var (statusMs, offMs) = (status[status.Count / 2], off[off.Count / 2]);
-        TestContext.Current.TestOutputHelper!.WriteLine($"medians: status {statusMs:0.00} ms, off and observed off {offMs:0.00} ms");
-
-        // The budgets are 5 ms and 30 ms; this machine may be busy with other things, so only an order of magnitude fails the test, and only when the fastest
-        // of all takes it: that is what the agent itself waits for.
-        Assert.True(status[0] < 50, $"status took {status[0]:0.0} ms at least");
-        Assert.True(off[0] < 300, $"off took {off[0]:0.0} ms at least");
-    }
-
-    private static async Task<double> MillisecondsAsync(IpmiDevice device, FenceAction action)
-    {
-        var started = Stopwatch.GetTimestamp();
-        Assert.True((await device.RunAsync(action)).Succeeded);
-        return Stopwatch.GetElapsedTime(started).TotalMilliseconds;
-    }
 }

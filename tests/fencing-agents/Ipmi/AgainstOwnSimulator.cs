@@ -1,3 +1,4 @@
+using Cluster.Fencing.Tests;
 using Cluster.Tests.BmcSimulator;
 
 namespace Cluster.Fencing.Ipmi.Tests;
@@ -118,13 +119,14 @@ public sealed class AgainstOwnSimulator : IAsyncDisposable
         var bmc = Start();
         bmc.Faults.StaysOn = true;
         await using var device = new IpmiDevice(bmc.Port);
-        var result = await device.RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2));
+        var result = await device.RunAsync(FenceAction.Off, 1.5 * ShortDeadline.Length);
         Assert.Equal(
             (false, FenceEvidence.None, FenceFailure.StillOn, PowerState.On),
             (result.Succeeded, result.Evidence, result.Failure, result.Power));
         Assert.Equal([0, 0], bmc.Controls);
     }
 
+    [Exclusive]
     [Fact]
     public async Task A_deadline_in_the_middle_of_the_last_look_makes_no_silent_bmc_of_one_that_stays_on()
     {
@@ -135,7 +137,7 @@ public sealed class AgainstOwnSimulator : IAsyncDisposable
         await Task.WhenAll(Enumerable.Range(0, 100).Select(async at =>
         {
             await using var device = new IpmiDevice(bmc.Port);
-            var result = await device.RunAsync(FenceAction.Off, TimeSpan.FromMilliseconds(2000 + at));
+            var result = await device.RunAsync(FenceAction.Off, ShortDeadline.Length + TimeSpan.FromMilliseconds(at));
             Assert.True((result.Failure, result.Power) == (FenceFailure.StillOn, PowerState.On), result.ToString());
         }));
     }
@@ -146,7 +148,7 @@ public sealed class AgainstOwnSimulator : IAsyncDisposable
         var bmc = Start();
         bmc.Faults.OffOrdersLost = 1;
         await using var device = new IpmiDevice(bmc.Port);
-        var result = await device.RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2));
+        var result = await device.RunAsync(FenceAction.Off, 1.5 * ShortDeadline.Length);
         Assert.Equal((true, FenceEvidence.ObservedOff), (result.Succeeded, result.Evidence));
         Assert.Equal([0, 0], bmc.Controls);
     }
@@ -169,7 +171,7 @@ public sealed class AgainstOwnSimulator : IAsyncDisposable
         var bmc = Start();
         bmc.Faults.Silent = true;
         await using var device = new IpmiDevice(bmc.Port, more: ("retransmitMs", "20"));
-        var result = await device.RunAsync(FenceAction.Off, TimeSpan.FromMilliseconds(500));
+        var result = await device.RunAsync(FenceAction.Off, ShortDeadline.Length);
         Assert.Equal((false, FenceFailure.Unreachable), (result.Succeeded, result.Failure));
         Assert.True(bmc.Requests > 1, "it should have asked more than once");
     }
@@ -264,7 +266,7 @@ public sealed class AgainstOwnSimulator : IAsyncDisposable
         var bmc = Start();
         bmc.Faults.ForgeIntegrity = true;
         await using var device = new IpmiDevice(bmc.Port, more: ("retransmitMs", "20"));
-        var result = await device.RunAsync(FenceAction.Status, TimeSpan.FromSeconds(2));
+        var result = await device.RunAsync(FenceAction.Status, ShortDeadline.Length);
         Assert.Equal((false, FenceFailure.TimedOut), (result.Succeeded, result.Failure));
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Cluster.Fencing.Tests;
 using Cluster.Tests.BmcSimulator;
 
 namespace Cluster.Fencing.Ipmi.Tests;
@@ -41,7 +42,7 @@ public sealed class SessionSetupTests
         bmc.Faults.BeforeSetup = type => type == step && reached.TrySetResult() ? resume.Task : Task.CompletedTask;
         await using var device = new IpmiDevice(bmc.Port, more: s_noRepeats);
         using var cancel = new CancellationTokenSource();
-        TimeSpan? deadline = byCancellation ? null : TimeSpan.FromSeconds(2);
+        TimeSpan? deadline = byCancellation ? null : ShortDeadline.Length;
         var running = device.RunAsync(FenceAction.Off, deadline, cancellation: cancel.Token);
         await reached.Task.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
         if (byCancellation)
@@ -103,7 +104,7 @@ public sealed class SessionSetupTests
     {
         await using var bmc = new SimulatedBmc(_options with { Slots = 0 });
         await using var device = new IpmiDevice(bmc.Port, more: s_noRepeats);
-        HasFailed(await device.RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), bmc, FenceFailure.Device, "no free session");
+        HasFailed(await device.RunAsync(FenceAction.Off, ShortDeadline.Length), bmc, FenceFailure.Device, "no free session");
     }
 
     [Fact]

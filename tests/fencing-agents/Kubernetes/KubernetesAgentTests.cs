@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Cluster.Fencing.Tests;
 
 namespace Cluster.Fencing.Kubernetes.Tests;
 
@@ -58,7 +59,7 @@ public sealed class KubernetesAgentTests
         await using var device = await KubernetesDevice.StartAsync();
         device.Work();
         device.Server.Faults.NeverDetaches = true;
-        var off = await device.RunAsync(FenceAction.Off, seconds: 1);
+        var off = await device.RunAsync(FenceAction.Off, seconds: ShortDeadline.Seconds);
         Assert.Equal((false, FenceEvidence.None, FenceFailure.TimedOut), (off.Succeeded, off.Evidence, off.Failure));
         Assert.Contains("csi-aaa", off.Detail, StringComparison.Ordinal);
     }
@@ -167,7 +168,7 @@ public sealed class KubernetesAgentTests
         await using var device = await KubernetesDevice.StartAsync();
         device.Work();
         device.Server.Faults.PodsStay = true;
-        var off = await device.RunAsync(FenceAction.Off, seconds: 1);
+        var off = await device.RunAsync(FenceAction.Off, seconds: ShortDeadline.Seconds);
         Assert.Equal((false, FenceEvidence.None, FenceFailure.TimedOut), (off.Succeeded, off.Evidence, off.Failure));
         Assert.Contains("2 pods", off.Detail, StringComparison.Ordinal);
     }

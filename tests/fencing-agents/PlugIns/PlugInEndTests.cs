@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Cluster.Fencing.PlugIns.Protocol;
+using Cluster.Fencing.Tests;
 
 namespace Cluster.Fencing.PlugIns.Tests;
 
@@ -33,20 +34,20 @@ public sealed class PlugInEndTests
     {
         await using PlugInBench bench = await PlugInBench.StartAsync();
         await using IFenceAgent crashing = bench.Unruly("crash");
-        for (int time = 0; time < 4; time++)
+        for (int time = 0; time < 5; time++)
         {
             Assert.Equal(FenceFailure.TimedOut, (await PlugInBench.OffAsync(crashing)).Failure);
         }
 
         FenceResult hasty = await PlugInBench.OffAsync(crashing, TimeSpan.FromMilliseconds(50));
         Assert.Equal(FenceFailure.Device, hasty.Failure);
-        Assert.Contains("has exited 4 times in a row; it restarts in ", hasty.Detail, StringComparison.Ordinal);
+        Assert.Contains("has exited 5 times in a row; it restarts in ", hasty.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_plug_in_that_obeys_is_cancelled_and_its_process_goes_on()
     {
-        await using PlugInBench bench = await PlugInBench.StartAsync();
+        await using PlugInBench bench = await PlugInBench.StartAsync(options => options with { Grace = ShortDeadline.Length });
         await using IFenceAgent agent = bench.Unruly("obey");
         using var cancellation = new CancellationTokenSource();
         Task<FenceResult> running = PlugInBench.OffAsync(agent, cancellation: cancellation.Token);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cluster.Fencing.Tests;
 using Cluster.Tests.RedfishSimulator;
 
 namespace Cluster.Fencing.Redfish.Tests;
@@ -68,7 +69,8 @@ public sealed class BadAnswerTests : RedfishTest
         await StartAsync();
         Faults.BadPath = "*";
         Faults.BadAnswer = BadAnswer.Silence;
-        HasFailed(await Device(("answerSeconds", "1")).RunAsync(FenceAction.Off, TimeSpan.FromMilliseconds(2500)), FenceFailure.Unreachable, "did not answer");
+        var result = await Device(("answerSeconds", "1")).RunAsync(FenceAction.Off, 1.5 * ShortDeadline.Length);
+        HasFailed(result, FenceFailure.Unreachable, "did not answer");
         Assert.True(Service.Requests.Count > 1, "it should have asked more than once");
     }
 
@@ -76,8 +78,8 @@ public sealed class BadAnswerTests : RedfishTest
     public async Task A_port_that_nobody_listens_at_is_unreachable()
     {
         await using var device = new RedfishDevice(FreePorts.Take(), Password);
-        HasFailed(await device.RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1)), FenceFailure.Unreachable, "refuses connections");
-        var probe = await device.ProbeAsync(TimeSpan.FromSeconds(1));
+        HasFailed(await device.RunAsync(FenceAction.Off, ShortDeadline.Length), FenceFailure.Unreachable, "refuses connections");
+        var probe = await device.ProbeAsync(ShortDeadline.Length);
         Assert.Equal((ProbeVerdict.Bad, ProbeVerdict.Unknown, false), (probe.Reach, probe.Credentials, probe.IsSound));
     }
 
@@ -116,7 +118,7 @@ public sealed class BadAnswerTests : RedfishTest
         await StartAsync();
         Faults.BusyAnswers = 1;
         Faults.RetryAfterSeconds = 300;
-        IsObservedOff(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(4)));
+        IsObservedOff(await Device().RunAsync(FenceAction.Off, 2 * ShortDeadline.Length));
     }
 
     [Fact]
@@ -124,7 +126,9 @@ public sealed class BadAnswerTests : RedfishTest
     {
         await StartAsync();
         Faults.BusyAnswers = int.MaxValue;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1)), FenceFailure.Device, "503", "ServiceTemporarilyUnavailable");
+        HasFailed(
+            await Device().RunAsync(FenceAction.Off, ShortDeadline.Length),
+            FenceFailure.Device, "503", "ServiceTemporarilyUnavailable");
     }
 
     [Theory]
@@ -195,7 +199,9 @@ public sealed class BadAnswerTests : RedfishTest
         await StartAsync();
         Faults.BadPath = "*";
         Faults.BadAnswer = BadAnswer.Html;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1)), FenceFailure.Device, "other than a Redfish service root");
+        HasFailed(
+            await Device().RunAsync(FenceAction.Off, ShortDeadline.Length),
+            FenceFailure.Device, "other than a Redfish service root");
         Assert.DoesNotContain(Service.Requests, each => each.StartsWith("POST", StringComparison.Ordinal));
     }
 

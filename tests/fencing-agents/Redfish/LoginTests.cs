@@ -1,3 +1,5 @@
+using Cluster.Fencing.Tests;
+
 namespace Cluster.Fencing.Redfish.Tests;
 
 public sealed class LoginTests : RedfishTest
@@ -120,7 +122,7 @@ public sealed class LoginTests : RedfishTest
     {
         await StartAsync(options => options with { MostSessions = 0 });
         HasFailed(
-            await Device(("authentication", "session")).RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1)),
+            await Device(("authentication", "session")).RunAsync(FenceAction.Off, ShortDeadline.Length),
             FenceFailure.Device, "SessionLimitExceeded", "authentication: basic");
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Cluster.Fencing.Tests;
 using Cluster.Tests.BmcSimulator;
 using Cluster.Tests.RedfishSimulator;
 
@@ -38,7 +39,7 @@ public sealed class RealBmcTests : RedfishTest
             Certificate = s_certificate,
             CipherSuite = TlsCipherSuite.TLS_RSA_WITH_CAMELLIA_128_CBC_SHA,
         });
-        var probe = await Device(s_tls, s_pin, ("ciphers", ciphers)).ProbeAsync(TimeSpan.FromSeconds(1.5));
+        var probe = await Device(s_tls, s_pin, ("ciphers", ciphers)).ProbeAsync(ShortDeadline.Length);
         Assert.False(probe.IsSound);
         Assert.All(["cipher suites", remedy, "127.0.0.1"], word => Assert.Contains(word, probe.Detail, StringComparison.Ordinal));
     }
@@ -63,7 +64,7 @@ public sealed class RealBmcTests : RedfishTest
             Certificate = s_certificate,
             BeforeHandshake = closed => Task.Delay(Timeout.Infinite, closed),
         });
-        var result = await Device(s_tls, s_pin).RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1.5));
+        var result = await Device(s_tls, s_pin).RunAsync(FenceAction.Off, ShortDeadline.Length);
         HasFailed(result, FenceFailure.Unreachable, "TLS handshake", "answerSeconds");
     }
 
@@ -88,7 +89,7 @@ public sealed class RealBmcTests : RedfishTest
         await StartAsync(options => options with { MostSessions = 0 });
         (Faults.NoRoom, Faults.RefusesBasic) = ((400, "CreateLimitReachedForResource"), true);
         HasFailed(
-            await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Device, "no room for a session");
+            await Device().RunAsync(FenceAction.Off, ShortDeadline.Length), FenceFailure.Device, "no room for a session");
         Assert.Single(Service.Requests, "GET /redfish/v1/Systems");
     }
 

@@ -1,3 +1,4 @@
+using Cluster.Fencing.Tests;
 using Cluster.Tests.BmcSimulator;
 using Cluster.Tests.RedfishSimulator;
 
@@ -49,7 +50,7 @@ public sealed class SwitchingTests : RedfishTest
     {
         await StartAsync();
         Faults.StaysOn = true;
-        var result = await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(4));
+        var result = await Device().RunAsync(FenceAction.Off, 1.5 * ShortDeadline.Length);
         HasFailed(result, FenceFailure.StillOn, "accepted 2 orders", "by hand");
         Assert.Equal(PowerState.On, result.Power);
         Assert.Equal(["System.1 ForceOff", "System.1 ForceOff"], Service.Orders);
@@ -61,7 +62,7 @@ public sealed class SwitchingTests : RedfishTest
     {
         await StartAsync();
         Faults.OffOrdersLost = 1;
-        IsObservedOff(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(4)));
+        IsObservedOff(await Device().RunAsync(FenceAction.Off, 1.5 * ShortDeadline.Length));
         Assert.Equal(2, Service.Orders.Count);
     }
 
@@ -76,26 +77,19 @@ public sealed class SwitchingTests : RedfishTest
     }
 
     [Theory]
-    [InlineData("\"PoweringOff\"", PowerState.On)]
-    [InlineData("\"PoweringOn\"", PowerState.On)]
-    [InlineData("\"Paused\"", PowerState.On)]
-    [InlineData("null", PowerState.Unknown)]
-    [InlineData("false", PowerState.Unknown)]
-    [InlineData("0", PowerState.Unknown)]
-    [InlineData("\"\"", PowerState.Unknown)]
-    [InlineData("\"2\"", PowerState.Unknown)]
-    [InlineData("\"Offline\"", PowerState.Unknown)]
-    [InlineData("\"\\ud800Off\"", PowerState.Unknown)]
-    [InlineData("[\"Off\"]", PowerState.Unknown)]
-    public async Task Nothing_but_Off_is_evidence(string said, PowerState seen)
+    [InlineData(PowerState.On, "\"PoweringOff\"", "\"PoweringOn\"", "\"Paused\"")]
+    [InlineData(PowerState.Unknown, "null", "false", "0", "\"\"", "\"2\"", "\"Offline\"", "\"\\ud800Off\"", "[\"Off\"]")]
+    public Task Nothing_but_Off_is_evidence(PowerState seen, params string[] states) => Task.WhenAll(states.Select(async said =>
     {
-        await StartAsync();
-        Faults.PowerStateJson = said;
-        var result = await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1));
+        // Each waits for its deadline, so they run together, against services of their own.
+        await using var own = new SwitchingTests();
+        await own.StartAsync();
+        own.Faults.PowerStateJson = said;
+        var result = await own.Device().RunAsync(FenceAction.Off, 1.5 * ShortDeadline.Length);
         HasFailed(result, FenceFailure.StillOn);
-        Assert.Equal(seen, result.Power);
-        Assert.Equal(seen, (await Device().RunAsync(FenceAction.Status)).Power);
-    }
+        Assert.Equal((said, seen), (said, result.Power));
+        Assert.Equal((said, seen), (said, (await own.Device().RunAsync(FenceAction.Status)).Power));
+    }));
 
     [Theory]
     [InlineData("\"off\"")]
@@ -130,7 +124,7 @@ public sealed class SwitchingTests : RedfishTest
     {
         await StartAsync();
         Faults.ConflictingOrders = int.MaxValue;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Device, "409", "ResourceInUse");
+        HasFailed(await Device().RunAsync(FenceAction.Off, ShortDeadline.Length), FenceFailure.Device, "409", "ResourceInUse");
         Assert.True(Power.IsOn());
     }
 
@@ -148,7 +142,9 @@ public sealed class SwitchingTests : RedfishTest
         await StartAsync();
         Faults.LosesAnswersToOrders = true;
         Faults.StaysOn = true;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Device, "in the middle of an answer");
+        HasFailed(
+            await Device().RunAsync(FenceAction.Off, ShortDeadline.Length),
+            FenceFailure.Device, "in the middle of an answer");
     }
 
     [Fact]
@@ -183,9 +179,15 @@ public sealed class SwitchingTests : RedfishTest
         Faults.AllowedResets = ["forceoff", "forceon"];
         var device = Device();
         Faults.StaysOn = true;
-        await device.RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1));
+        var off = device.RunAsync(FenceAction.Off);
+        await Eventually.Holds(() => Service.Orders.Count > 0, "the order to power off");
         Power.Set(false);
-        await device.RunAsync(FenceAction.On, TimeSpan.FromSeconds(1));
+        await off;
+        int given = Service.Orders.Count;
+        var on = device.RunAsync(FenceAction.On);
+        await Eventually.Holds(() => Service.Orders.Count > given, "the order to power on");
+        Power.Set(true);
+        await on;
         Assert.Equal("System.1 forceoff", Service.Orders[0]);
         Assert.Equal("System.1 forceon", Service.Orders[^1]);
     }
@@ -233,7 +235,9 @@ public sealed class SwitchingTests : RedfishTest
     public async Task A_manager_is_never_reset_in_place_of_its_machine()
     {
         await StartAsync();
-        HasFailed(await Device(("system", "/redfish/v1/Managers/BMC")).RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Configuration, "no reset action");
+        HasFailed(
+            await Device(("system", "/redfish/v1/Managers/BMC")).RunAsync(FenceAction.Off, ShortDeadline.Length),
+            FenceFailure.Configuration, "no reset action");
         Assert.DoesNotContain(Service.Requests, each => each.Contains("Manager.Reset", StringComparison.Ordinal));
     }
 

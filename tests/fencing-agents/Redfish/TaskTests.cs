@@ -1,3 +1,5 @@
+using Cluster.Fencing.Tests;
+
 namespace Cluster.Fencing.Redfish.Tests;
 
 public sealed class TaskTests : RedfishTest
@@ -61,7 +63,7 @@ public sealed class TaskTests : RedfishTest
         await StartAsync();
         Faults.MakesTasks = true;
         Faults.TasksNeverEnd = true;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.StillOn, "task reports Running");
+        HasFailed(await Device().RunAsync(FenceAction.Off, ShortDeadline.Length), FenceFailure.StillOn, "task reports Running");
     }
 
     [Fact]
@@ -70,7 +72,7 @@ public sealed class TaskTests : RedfishTest
         await StartAsync();
         Faults.MakesTasks = true;
         Faults.StaysOn = true;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.StillOn);
+        HasFailed(await Device().RunAsync(FenceAction.Off, ShortDeadline.Length), FenceFailure.StillOn);
         Assert.True(Power.IsOn());
     }
 

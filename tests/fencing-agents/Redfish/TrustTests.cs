@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Cluster.Fencing.Tests;
 using Cluster.Tests.RedfishSimulator;
 
 namespace Cluster.Fencing.Redfish.Tests;
@@ -109,7 +110,7 @@ public sealed class TrustTests : RedfishTest
     public async Task Http_where_https_is_expected_is_told_apart()
     {
         await StartAsync();
-        var result = await Device(("tls", "verify")).RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1));
+        var result = await Device(("tls", "verify")).RunAsync(FenceAction.Off, ShortDeadline.Length);
         HasFailed(result, FenceFailure.Device, "TLS");
     }
 

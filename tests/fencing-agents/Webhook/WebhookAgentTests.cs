@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Cluster.Fencing.Tests;
 using Cluster.Tests.HttpSimulator;
 using Microsoft.AspNetCore.Http;
 
@@ -51,7 +52,7 @@ public sealed class WebhookAgentTests
 
             return false;
         };
-        var off = await hook.RunAsync(FenceAction.Off, seconds: 1);
+        var off = await hook.RunAsync(FenceAction.Off, seconds: ShortDeadline.Seconds);
         Assert.Equal((false, FenceEvidence.None, FenceFailure.StillOn, PowerState.On), (off.Succeeded, off.Evidence, off.Failure, off.Power));
     }
 
@@ -251,7 +252,7 @@ public sealed class WebhookAgentTests
     public async Task A_service_that_is_gone_is_unreachable()
     {
         await using var hook = await HookService.StartAsync(null, ("url", "http://127.0.0.1:1/fence"));
-        Assert.Equal((false, FenceFailure.Unreachable), Told(await hook.RunAsync(FenceAction.Off, seconds: 1)));
+        Assert.Equal((false, FenceFailure.Unreachable), Told(await hook.RunAsync(FenceAction.Off, ShortDeadline.Seconds)));
         Assert.Equal(ProbeVerdict.Bad, (await hook.ProbeAsync()).Reach);
     }
 

@@ -1,3 +1,4 @@
+using Cluster.Fencing.Tests;
 using Microsoft.AspNetCore.Http;
 
 namespace Cluster.Fencing.Webhook.Tests;
@@ -34,7 +35,7 @@ public sealed class WebhookEvidenceTests
             http.Response.StatusCode = isOrder ? 500 : 200;
             return Task.FromResult(isOrder);
         };
-        var off = await hook.RunAsync(FenceAction.Off, seconds: 2);
+        var off = await hook.RunAsync(FenceAction.Off, seconds: ShortDeadline.Seconds);
         Assert.Equal((false, FenceEvidence.None, true), (off.Succeeded, off.Evidence, off.IsOffUnfinished));
     }
 

@@ -1,4 +1,5 @@
 using Cluster.Fencing.Exec.External;
+using Cluster.Fencing.Tests;
 
 namespace Cluster.Fencing.Exec.Tests.External;
 
@@ -45,7 +46,7 @@ public sealed class StonithAgentTests
     public async Task An_observer_of_one_machine_observes_for_no_second_target()
     {
         await using var device = new StonithDevice(Obedient, true, "ip", []);
-        var off = await device.RunAsync(FenceAction.Off, seconds: 2);
+        var off = await device.RunAsync(FenceAction.Off, seconds: ShortDeadline.Seconds);
         Assert.Equal((false, FenceEvidence.None, FenceFailure.Configuration), (off.Succeeded, off.Evidence, off.Failure));
         Assert.Contains("more than one target", off.Detail, StringComparison.Ordinal);
     }

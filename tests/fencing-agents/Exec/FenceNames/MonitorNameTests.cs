@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cluster.Fencing.Tests;
 
 namespace Cluster.Fencing.Exec.Tests.FenceNames;
 
@@ -30,12 +31,13 @@ public sealed class MonitorNameTests : IAsyncDisposable
     [Fact]
     public async Task A_monitor_has_the_time_that_its_device_says__monitor_timeout()
     {
-        _rack.Add("slow", "[ $action = monitor ] && sleep 60", configure: device => device with { StatusTimeout = TimeSpan.FromSeconds(1) });
+        _rack.Add("slow", "[ $action = monitor ] && sleep 60",
+            configure: device => device with { StatusTimeout = ShortDeadline.Length });
         var started = Stopwatch.GetTimestamp();
         var finding = await _rack.ProbeAsync("slow");
 
         Assert.Equal((false, FenceFailure.TimedOut), (finding!.IsSound, finding.Probe.Failure));
-        Assert.InRange(Stopwatch.GetElapsedTime(started), TimeSpan.FromMilliseconds(900), TimeSpan.FromSeconds(30));
+        Assert.InRange(Stopwatch.GetElapsedTime(started), 0.9 * ShortDeadline.Length, TimeSpan.FromSeconds(30));
         Assert.Equal(["monitor n3"], _rack.Calls("slow"));
     }
 
