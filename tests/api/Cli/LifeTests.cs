@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Cluster.Api.Server.Tests.FenceNames;
 using Cluster.Api.Server.Tests.Support;
-using Cluster.Membership;
 
 namespace Cluster.Api.Cli.Tests;
 
@@ -9,24 +9,33 @@ namespace Cluster.Api.Cli.Tests;
 public sealed class LifeTests
 {
     [Fact]
-    public async Task A_machine_joins_votes_follows_the_settings_leaves_and_is_removed()
+    public async Task A_machine_joins_votes_can_fence_follows_the_settings_leaves_and_is_removed()
     {
-        await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
-        await nodes.StartAsync(0, 1, 2);
-        await nodes.AllUpAsync(0);
+        using var folder = new TemporaryFolder();
+        string agent = new FileAgent(folder, "on off reboot status").Path;
+        await using var nodes = new ProcessNodes(3) { Hosted = [0, 1, 2], Extra = "timing: wan" };
+        await FencingNodes.StartAsync(nodes);
         await nodes.UntilAsync(0, "the cluster has settings", cluster => cluster.GetProperty("quorum").GetProperty("settingsVersion").GetUInt64() == 1);
         string here = $"unix:{nodes.SocketOf(0)}";
+        await OutAsync(
+            here, "device", "add", "switch", "--agent", "exec", "--targets", "n1,n2,n3,n4",
+            "-p", $"agent={agent}", "--who", "Ada");
         string token = Path.Combine(nodes.Folder, "token");
         await File.WriteAllTextAsync(token, await OutAsync(here, "token", "issue", "--who", "Ada"));
         string file = Path.Combine(nodes.Folder, "joined", "n4.yaml");
         string run = Path.Combine(nodes.Folder, "j");
-        Assert.Contains("admitted as node 4", await OutAsync(
-            "unused:", "join", "--server", here, "--token", token, "--name", "n4", "--address", $"127.0.0.1:{FreePorts.Take(1)[0]}",
-            "--data", Path.Combine(nodes.Folder, "n4-data"), "--config-out", file, "--api-listen", "127.0.0.1:0", "--run-dir", run), StringComparison.Ordinal);
+        var join = new Terminal("unused:");
+        Assert.Equal(0, await join.RunAsync(
+            "join", "--server", here, "--token", token, "--name", "n4", "--address", $"127.0.0.1:{FreePorts.Take(1)[0]}",
+            "--data", Path.Combine(nodes.Folder, "n4-data"), "--config-out", file, "--api-listen", "127.0.0.1:0",
+            "--run-dir", run));
+        Assert.Contains("admitted as node 4", join.Out, StringComparison.Ordinal);
+        Assert.Empty(join.Error);
         using ClusterdProcess fourth = ClusterdProcess.Start("--config", file, "--log-level", "warning");
         await fourth.ReadyAsync();
         await nodes.UntilAsync(1, "n4 is up and votes", cluster => Node(cluster, "n4") is { } node
             && node.GetProperty("state").GetString() == "up" && node.GetProperty("voting").GetBoolean());
+        await FencePathsAsync(nodes);
 
         await OutAsync($"unix:{nodes.SocketOf(2)}", "settings", "set", "groups.ackDeadlineMs=45s", "--who", "Ada");
         string there = $"unix:{Path.Combine(run, "api.sock")}";
@@ -43,34 +52,9 @@ public sealed class LifeTests
         await nodes.UntilAsync(2, "n4 is gone and the three vote", cluster => Node(cluster, "n4") is null && cluster.GetProperty("quorum").GetProperty("votes").GetInt32() == 3);
     }
 
-    [Fact]
-    public async Task A_machine_that_joined_finds_its_ways_to_the_others_by_the_clusters_devices_alone()
+    /// <summary>The file of n4 names no device: it has only those of the cluster.</summary>
+    private static async Task FencePathsAsync(ProcessNodes nodes)
     {
-        await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
-        await nodes.StartAsync(0, 1, 2);
-        await nodes.AllUpAsync(0);
-        await nodes.UntilAsync(0, "the cluster to reach the level of fence devices", cluster => cluster.GetProperty("featureLevel").GetInt32() >= FeatureLevels.Fencing);
-        string agent = Path.Combine(nodes.Folder, "fence_mine");
-        await File.WriteAllTextAsync(agent, """
-            #!/bin/sh
-            grep -q action=metadata || exit 0
-            echo '<resource-agent name="fence_mine"><parameters><parameter name="plug"/></parameters>'
-            echo '<actions><action name="on"/><action name="off"/><action name="reboot"/><action name="status"/></actions></resource-agent>'
-            """);
-        File.SetUnixFileMode(agent, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        string here = $"unix:{nodes.SocketOf(0)}";
-        await OutAsync(here, "device", "add", "switch", "--agent", "exec", "--targets", "n1,n2,n3,n4", "-p", $"agent={agent}", "--who", "Ada");
-        string token = Path.Combine(nodes.Folder, "token");
-        await File.WriteAllTextAsync(token, await OutAsync(here, "token", "issue", "--who", "Ada"));
-        string file = Path.Combine(nodes.Folder, "joined", "n4.yaml");
-        var join = new Terminal("unused:");
-        Assert.Equal(0, await join.RunAsync(
-            "join", "--server", here, "--token", token, "--name", "n4", "--address", $"127.0.0.1:{FreePorts.Take(1)[0]}",
-            "--data", Path.Combine(nodes.Folder, "n4-data"), "--config-out", file, "--api-listen", "127.0.0.1:0", "--run-dir", Path.Combine(nodes.Folder, "j")));
-        Assert.Empty(join.Error);
-        using ClusterdProcess fourth = ClusterdProcess.Start("--config", file, "--log-level", "warning");
-        await fourth.ReadyAsync();
-
         string readiness = "";
         await Eventually.Holds(
             async () =>

@@ -18,12 +18,12 @@ public sealed class ClusterShutdownTests
     [Fact]
     public async Task One_request_stops_every_daemon_and_a_majority_starts_again()
     {
-        await using ProcessNodes nodes = Nodes(3, "");
+        await using ProcessNodes nodes = Nodes(3, "", hosted: [1, 2]);
         await StartAsync(nodes, 3);
 
         await OrderAsync(nodes);
 
-        await ExitAsync(nodes, 0, 1, 2);
+        await nodes.LeftAsync(0, 1, 2);
         await nodes.StartAsync(1, 2);
         await nodes.UntilAsync(1, "two work without n1", now => States(now) == "left up up");
     }
@@ -46,7 +46,7 @@ public sealed class ClusterShutdownTests
         await Task.Delay(TimeSpan.FromSeconds(15), Cancellation);
         await member.LeaveAsync(Cancellation);
 
-        await ExitAsync(nodes, 0);
+        await nodes.LeftAsync(0);
         Assert.Equal("stop --no-block -- test.service\n", await File.ReadAllTextAsync($"{systemctl}.asked", Cancellation));
     }
 
@@ -60,7 +60,7 @@ public sealed class ClusterShutdownTests
         for (int at = 0; at < count; at++)
         {
             nodes[at].Terminate();
-            await ExitAsync(nodes, at);
+            await nodes.LeftAsync(at);
         }
 
         await nodes.StartAsync([.. Enumerable.Range(0, count - 1)]);
@@ -87,13 +87,13 @@ public sealed class ClusterShutdownTests
             IGroupMembership member = await JoinAsync(client);
             Array.ForEach(others, at => nodes[at].Terminate());
             await nodes.UntilAsync(last, "the others have left", now => States(now).Split("left").Length == count);
-            await ExitAsync(nodes, outlastsOthers ? others : []);
+            await nodes.LeftAsync(outlastsOthers ? others : []);
 
             await member.LeaveAsync(Cancellation);
         }
 
         nodes[last].Terminate();
-        await ExitAsync(nodes, outlastsOthers ? [last] : [.. others, last]);
+        await nodes.LeftAsync(outlastsOthers ? [last] : [.. others, last]);
         await nodes.StartAsync(others);
         if (!outlastsOthers)
         {
@@ -112,8 +112,9 @@ public sealed class ClusterShutdownTests
         return member;
     }
 
-    private static ProcessNodes Nodes(int count, string extra) => new(count)
+    private static ProcessNodes Nodes(int count, string extra, params int[] hosted) => new(count)
     {
+        Hosted = hosted,
         Extra = $"timing: {{ profile: wan, startupGrace: 10s }}\n{extra}",
         EnvironmentOf = _ => new() { ["CLUSTER_BOOT_ID"] = Guid.NewGuid().ToString() },
     };
@@ -139,15 +140,6 @@ public sealed class ClusterShutdownTests
             return answer.StatusCode == HttpStatusCode.Accepted;
         },
         "the shutdown to be accepted");
-
-    private static async Task ExitAsync(ProcessNodes nodes, params int[] which)
-    {
-        foreach (int at in which)
-        {
-            (int code, string log) = await nodes[at].EndAsync();
-            Assert.True(code == 0, $"n{at + 1} exited with {code}: {log}");
-        }
-    }
 
     private static async Task CompleteAsync(ProcessNodes nodes, int count)
     {

@@ -18,7 +18,7 @@ public sealed class CutNodeTests : IDisposable
     public async Task A_reboot_by_a_device_that_only_cuts_off_ends_with_the_node_cut_off()
     {
         var agent = new FileAgent(_folder, "off on status monitor list");
-        await using var nodes = new ProcessNodes(3) { Extra = ProcessNodes.WanWithoutTolerance };
+        await using var nodes = new ProcessNodes(3) { Hosted = [0, 1], Extra = ProcessNodes.WanWithoutTolerance };
         await FencingNodes.StartAsync(nodes);
         await FencingNodes.PutAsync(nodes, "san", agent.Path);
         await Eventually.Holds(

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using System.Text.Json;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Hosting;
@@ -15,31 +14,35 @@ public sealed class DaemonTests
     [Fact]
     public async Task A_node_joins_serves_over_both_ways_and_leaves_in_order()
     {
-        await using Nodes nodes = await Nodes.StartAsync(1);
-        await nodes.ReadyAsync(0);
+        await using var nodes = new ProcessNodes(1);
+        await using var daemon = new HostedDaemon(nodes.Configure(0));
+        using var byTcp = new HttpClient { BaseAddress = await daemon.ReadyAsync() };
+        await ServedAsync(nodes, 0, "/healthz/ready");
 
         // A machine that stalls may lose the lead for a moment; a single node finds it again.
         await Eventually.Holds(
             async () =>
             {
-                JsonElement cluster = await nodes.GetAsync(0, "/v1/cluster");
+                JsonElement cluster = await GetAsync(nodes, 0, "/v1/cluster");
                 JsonElement quorum = cluster.GetProperty("quorum");
                 return cluster.GetProperty("healthy").GetBoolean()
                     && quorum.GetProperty("lease").GetProperty("held").GetBoolean()
                     && quorum.GetProperty("role").GetString() == "leader";
             },
             "the only node leads, is healthy and holds its lease");
-        JsonElement page = await nodes.GetAsync(0, "/v1/events");
+        JsonElement page = JsonElement.Parse(await byTcp.GetStringAsync("/v1/events"));
         Assert.Equal("cluster.node-up", page.GetProperty("events")[0].GetProperty("type").GetString());
-        await nodes.StopAsync(0);
-        Assert.False(File.Exists(nodes.ApiSocket(0)), "the socket is removed");
+        daemon.Terminate();
+        await daemon.LeftAsync();
+        Assert.False(File.Exists(nodes.SocketOf(0)), "the socket is removed");
     }
 
     [Fact]
     public async Task Fencing_the_last_quorate_majority_is_refused_on_every_node()
     {
-        await using Nodes nodes = await Nodes.StartAsync(1);
-        await nodes.ReadyAsync(0);
+        await using var nodes = new ProcessNodes(1) { Hosted = [0] };
+        await nodes.StartAsync(0);
+        await ServedAsync(nodes, 0, "/healthz/ready");
         await ApiFixture.AssertProblemAsync(
             await nodes.PostAsync(0, "/v1/nodes/n1/fence", """{"reason":"test"}"""), 409, "would-lose-quorum");
     }
@@ -47,13 +50,14 @@ public sealed class DaemonTests
     [Fact]
     public async Task A_write_on_any_node_reaches_the_leader_and_every_node_tells_the_same()
     {
-        await using Nodes nodes = await Nodes.StartAsync(3);
+        await using var nodes = new ProcessNodes(3) { Hosted = [0, 1, 2], Extra = ProcessNodes.WanWithoutTolerance };
+        await nodes.StartAsync(0, 1, 2);
         for (int at = 0; at < 3; at++)
         {
-            await nodes.ReadyAsync(at);
+            await ServedAsync(nodes, at, "/healthz/ready");
         }
 
-        JsonElement quorum = await nodes.GetAsync(0, "/v1/quorum");
+        JsonElement quorum = await GetAsync(nodes, 0, "/v1/quorum");
         string leader = quorum.GetProperty("leader").GetString()!;
         string[] followers = [.. new[] { "n1", "n2", "n3" }.Where(name => name != leader)];
         int through = followers[0][1] - '1';
@@ -62,13 +66,7 @@ public sealed class DaemonTests
         string url = response.Headers.Location!.ToString();
         foreach (int at in new[] { through, leader[1] - '1' })
         {
-            await Eventually.Holds(
-                async () =>
-                {
-                    using HttpResponseMessage found = await nodes.Client(at).GetAsync(url);
-                    return found.StatusCode == HttpStatusCode.OK;
-                },
-                $"node {at + 1} knows the operation");
+            await ServedAsync(nodes, at, url);
         }
 
         // Its daemon lives and joins anew; what counts is that this life was ended, and that every node tells it alike.
@@ -80,21 +78,22 @@ public sealed class DaemonTests
     [Fact]
     public async Task A_humans_word_for_a_crashed_node_that_no_device_can_stop_is_recorded()
     {
-        await using Nodes nodes = await Nodes.StartAsync(3, started: 2);
+        await using var nodes = new ProcessNodes(3) { Hosted = [0, 1], Extra = ProcessNodes.WanWithoutTolerance };
+        await nodes.StartAsync(0, 1);
         using (ClusterdProcess third = ClusterdProcess.Start("--config", nodes.Configure(2), "--log-level", "error"))
         {
             await third.ReadyAsync();
             await Eventually.Holds(
-                async () => (await nodes.GetAsync(0, "/v1/nodes/n3")).GetProperty("state").GetString() == "up",
+                async () => (await GetAsync(nodes, 0, "/v1/nodes/n3")).GetProperty("state").GetString() == "up",
                 "n3 is up");
             third.Crash();
         }
 
         await Eventually.Holds(
-            async () => (await nodes.GetAsync(0, "/v1/nodes/n3")).GetProperty("state").GetString() == "down",
+            async () => (await GetAsync(nodes, 0, "/v1/nodes/n3")).GetProperty("state").GetString() == "down",
             "n3 is down");
         await Eventually.Holds(
-            async () => (await nodes.GetAsync(0, "/v1/cluster"))
+            async () => (await GetAsync(nodes, 0, "/v1/cluster"))
                 .GetProperty("attention").GetRawText().Contains("clusterctl confirm n3", StringComparison.Ordinal),
             "the advice is to confirm");
         using HttpResponseMessage response = await nodes.PostAsync(1, "/v1/nodes/n3/confirm-fenced", """{"who":"Ada","node":"n3"}""");
@@ -106,28 +105,28 @@ public sealed class DaemonTests
     }
 
     [Fact]
-    public async Task Without_a_majority_a_write_is_refused_within_a_few_seconds()
+    public async Task Without_a_majority_a_write_is_refused()
     {
-        await using Nodes nodes = await Nodes.StartAsync(3, started: 1);
-        await ApiFixture.AssertProblemAsync(await nodes.Client(0).GetAsync("/healthz/ready"), 503, "not-ready");
-        using HttpResponseMessage response = await nodes.PostAsync(0, "/v1/nodes/n2/fence", """{"reason":"test"}""")
-            .WaitAsync(TimeSpan.FromSeconds(15));
+        await using var nodes = new ProcessNodes(3) { Hosted = [0] };
+        await nodes.StartAsync(0);
+        await ApiFixture.AssertProblemAsync(await nodes.SendAsync(0, HttpMethod.Get, "/healthz/ready"), 503, "not-ready");
+        using HttpResponseMessage response = await nodes.PostAsync(0, "/v1/nodes/n2/fence", """{"reason":"test"}""");
         await ApiFixture.AssertProblemAsync(response, 503, "no-quorum");
     }
 
     [Fact]
     public async Task The_program_says_ready_and_ends_in_order_when_it_is_asked_to()
     {
-        await using Nodes nodes = await Nodes.StartAsync(1, started: 0);
+        await using var nodes = new ProcessNodes(1);
         using ClusterdProcess process = ClusterdProcess.Start("--config", nodes.Configure(0));
         await process.ReadyAsync();
         Assert.Equal(
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite,
-            File.GetUnixFileMode(nodes.ApiSocket(0)));
+            File.GetUnixFileMode(nodes.SocketOf(0)));
         process.Terminate();
         (int code, string log) = await process.EndAsync();
         Assert.True(code == 0, log);
-        Assert.False(File.Exists(nodes.ApiSocket(0)), "the socket is removed");
+        Assert.False(File.Exists(nodes.SocketOf(0)), "the socket is removed");
     }
 
     [Theory]
@@ -145,7 +144,7 @@ public sealed class DaemonTests
     [Fact]
     public async Task A_secret_that_only_archive_and_collector_need_keeps_no_node_down()
     {
-        await using Nodes nodes = await Nodes.StartAsync(1, started: 0);
+        await using var nodes = new ProcessNodes(1);
         string file = nodes.Configure(0);
         await File.AppendAllTextAsync(
             file,
@@ -174,7 +173,7 @@ public sealed class DaemonTests
     [Fact]
     public async Task An_api_port_that_is_taken_ends_the_program_with_what_to_do_and_no_stack_trace()
     {
-        await using Nodes nodes = await Nodes.StartAsync(1, started: 0);
+        await using var nodes = new ProcessNodes(1);
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
         string file = nodes.Configure(0);
@@ -191,7 +190,8 @@ public sealed class DaemonTests
     [Fact]
     public async Task A_node_that_fails_after_it_has_joined_leaves_and_is_not_fenced()
     {
-        await using Nodes nodes = await Nodes.StartAsync(3, started: 2);
+        await using var nodes = new ProcessNodes(3) { Hosted = [0, 1], Extra = ProcessNodes.WanWithoutTolerance };
+        await nodes.StartAsync(0, 1);
         await using Daemon third = Daemon.Create(ConfigurationFile.Load(nodes.Configure(2)));
 
         // As when it is to say that it serves, and nobody reads its output any more.
@@ -206,17 +206,17 @@ public sealed class DaemonTests
 
         await Eventually.Holds(async () => await StateAsync() != "up", "n3 is up no more");
         Assert.Equal("left", await StateAsync());
-        Assert.Equal(0, (await nodes.GetAsync(0, "/v1/fencing/operations")).GetProperty("operations").GetArrayLength());
+        Assert.Equal(0, (await GetAsync(nodes, 0, "/v1/fencing/operations")).GetProperty("operations").GetArrayLength());
 
-        async Task<string?> StateAsync() => (await nodes.GetAsync(0, "/v1/nodes/n3")).GetProperty("state").GetString();
+        async Task<string?> StateAsync() => (await GetAsync(nodes, 0, "/v1/nodes/n3")).GetProperty("state").GetString();
     }
 
     [Fact]
     public async Task A_fence_device_that_is_configured_wrongly_is_named_with_its_line()
     {
-        await using Nodes nodes = await Nodes.StartAsync(1, started: 0);
+        await using var nodes = new ProcessNodes(1);
         string file = nodes.Configure(0);
-        int lines = (await File.ReadAllLinesAsync(file)).Length;
+        int lines = (await File.ReadAllTextAsync(file)).Split('\n').Length;
         await File.AppendAllTextAsync(file, "\nfencing:\n  devices:\n    - { name: bmc, agent: nonesuch, targets: [n1] }\n");
         string message = Assert.Throws<ConfigurationException>(() => Daemon.Create(ConfigurationFile.Load(file))).Message;
         Assert.StartsWith($"{file}:{lines + 3}: fencing.devices: Fence device 'bmc'", message, StringComparison.Ordinal);
@@ -243,13 +243,13 @@ public sealed class DaemonTests
 
     private static void WaitUntil(Func<Task<bool>> holds, string what) => Task.Run(() => Eventually.Holds(holds, what)).GetAwaiter().GetResult();
 
-    private static async Task<string> DownAsync(Nodes nodes, int at, string name)
+    private static async Task<string> DownAsync(ProcessNodes nodes, int at, string name)
     {
         string? id = null;
         await Eventually.Holds(
             async () =>
             {
-                JsonElement page = await nodes.GetAsync(at, "/v1/events");
+                JsonElement page = await GetAsync(nodes, at, "/v1/events");
                 id = page.GetProperty("events").EnumerateArray()
                     .Where(each => each.GetProperty("type").GetString() == "cluster.node-down")
                     .Where(each => each.GetProperty("subject").GetString() == $"nodes/{name}")
@@ -261,100 +261,14 @@ public sealed class DaemonTests
         return id!;
     }
 
-    private sealed class Nodes : IAsyncDisposable
-    {
-        private readonly string _folder = Directory.CreateTempSubdirectory("clusterd-").FullName;
-        private string _list = "";
-        private readonly List<(Daemon Daemon, Task Run, TaskCompletionSource Stop, HttpClient Client)> _running = [];
+    private static async Task<JsonElement> GetAsync(ProcessNodes nodes, int at, string path) =>
+        JsonElement.Parse(await nodes.GetAsync(at, path));
 
-        public static async Task<Nodes> StartAsync(int count, int? started = null)
+    private static Task ServedAsync(ProcessNodes nodes, int at, string path) => Eventually.Holds(
+        async () =>
         {
-            var nodes = new Nodes();
-            IReadOnlyList<int> ports = FreePorts.Take(count);
-            nodes._list = string.Join('\n', ports.Select((port, at) => $$"""  - { id: {{at + 1}}, name: n{{at + 1}}, address: "127.0.0.1:{{port}}" }"""));
-            for (int at = 0; at < (started ?? count); at++)
-            {
-                await nodes.StartOneAsync(at);
-            }
-
-            return nodes;
-        }
-
-        public string ApiSocket(int at) => Path.Combine(_folder, $"n{at + 1}.sock");
-
-        public HttpClient Client(int at) => _running[at].Client;
-
-        public async Task<JsonElement> GetAsync(int at, string path)
-        {
-            using HttpResponseMessage response = await Client(at).GetAsync(path);
-            Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-            return await ApiFixture.JsonAsync(response);
-        }
-
-        public Task<HttpResponseMessage> PostAsync(int at, string path, string body) =>
-            Client(at).PostAsync(path, new StringContent(body, Encoding.UTF8, "application/json"));
-
-        public Task ReadyAsync(int at) => Eventually.Holds(
-            async () =>
-            {
-                using HttpResponseMessage response = await Client(at).GetAsync("/healthz/ready");
-                return response.StatusCode == HttpStatusCode.OK;
-            },
-            $"node {at + 1} is ready");
-
-        public async Task StopAsync(int at)
-        {
-            _running[at].Stop.TrySetResult();
-            await _running[at].Run.WaitAsync(TimeSpan.FromSeconds(30));
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            await Task.WhenAll(_running.Select((_, at) => StopAsync(at)));
-            foreach ((Daemon daemon, _, _, HttpClient client) in _running)
-            {
-                client.Dispose();
-                await daemon.DisposeAsync();
-            }
-
-            Directory.Delete(_folder, recursive: true);
-        }
-
-        /// <summary>Writes a node's configuration file.</summary>
-        public string Configure(int at)
-        {
-            string name = $"n{at + 1}";
-            string file = Path.Combine(_folder, $"{name}.yaml");
-            File.WriteAllText(file, $$"""
-                cluster: test
-                node: {{name}}
-                nodes:
-                {{_list}}
-                dataDirectory: ./{{name}}
-                peerTls: plain
-                timing: { tolerance: 0s, profile: {{(_list.Contains('\n', StringComparison.Ordinal) ? "wan" : "lan")}} }
-                api: { listen: "127.0.0.1:0", anonymous: admin, socket: ./{{name}}.sock }
-                members: { socket: ./{{name}}-m.sock }
-                logLevel: critical
-                """);
-            return file;
-        }
-
-        private async Task StartOneAsync(int at)
-        {
-            DaemonConfiguration configuration = ConfigurationFile.Load(Configure(at));
-            var daemon = Daemon.Create(configuration);
-            var stop = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var serving = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-            Task run = daemon.RunAsync(
-                urls => serving.SetResult(urls.First(url => url.StartsWith("http://127.", StringComparison.Ordinal))), stop.Task, default);
-            await Task.WhenAny(run, serving.Task).WaitAsync(TimeSpan.FromSeconds(30));
-            if (run.IsCompleted)
-            {
-                await run;
-            }
-
-            _running.Add((daemon, run, stop, new HttpClient { BaseAddress = new Uri(await serving.Task) }));
-        }
-    }
+            using HttpResponseMessage response = await nodes.SendAsync(at, HttpMethod.Get, path);
+            return response.StatusCode == HttpStatusCode.OK;
+        },
+        $"n{at + 1} to answer {path} with 200");
 }

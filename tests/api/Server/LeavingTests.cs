@@ -42,7 +42,7 @@ public sealed class LeavingTests
     [Fact]
     public async Task Drained_nodes_give_their_votes_up_before_they_end_so_the_last_one_keeps_a_quorum()
     {
-        await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
+        await using var nodes = new ProcessNodes(3) { Hosted = [0, 1], Extra = "timing: wan" };
         await nodes.StartAsync(0, 1, 2);
         await nodes.UntilAsync(0, "the newest feature level", now => now.GetProperty("featureLevel").GetUInt32() == FeatureLevels.Understood);
         await nodes.AllUpAsync(2);
@@ -53,7 +53,7 @@ public sealed class LeavingTests
             drained.EnsureSuccessStatusCode();
 
             Assert.Equal(HttpStatusCode.Accepted, (await LeaveAsync(nodes, at)).Status);
-            Assert.Equal(0, (await nodes[at].EndAsync()).Code);
+            await nodes.LeftAsync(at);
         }
 
         await nodes.UntilAsync(0, "it decides alone", now => IsQuorateWith(now, votes: 1));

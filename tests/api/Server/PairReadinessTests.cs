@@ -20,7 +20,7 @@ public sealed class PairReadinessTests : IDisposable
     public async Task Readiness_status_and_plan_name_what_works_instead(string settings, string actions, string remedy)
     {
         string agent = new FileAgent(_folder, actions).Path;
-        await using var nodes = new ProcessNodes(2) { Extra = settings };
+        await using var nodes = new ProcessNodes(2) { Hosted = [0, 1], Extra = settings };
         await StartAsync(nodes);
 
         string body = $$"""
@@ -41,7 +41,7 @@ public sealed class PairReadinessTests : IDisposable
     {
         var agent = new FileAgent(_folder, "off on status");
         string device = $"{{ name: d, agent: exec, targets: [n2], parameters: {{ agent: {agent.Path} }} }}";
-        await using var nodes = new ProcessNodes(2) { Extra = $"{TwoNode}\nfencing: {{ devices: [{device}] }}" };
+        await using var nodes = new ProcessNodes(2) { Hosted = [0], Extra = $"{TwoNode}\nfencing: {{ devices: [{device}] }}" };
         await StartAsync(nodes);
         await ShowsAsync(nodes, "/v1/fencing/readiness", "poison pills");
 

@@ -16,7 +16,7 @@ public sealed class SelfFencingReadinessTests
     [Fact]
     public async Task A_node_that_promised_nothing_of_a_watchdog_is_not_ready_to_be_fenced_by_it()
     {
-        await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
+        await using var nodes = new ProcessNodes(3) { Hosted = [0, 1, 2], Extra = "timing: wan" };
         await FencingNodes.StartAsync(nodes);
         using HttpResponseMessage put = await nodes.PutAsync(0, "/v1/fencing/devices/dog", """{"who":"ann","device":{"agent":"watchdog","targets":{"names":["n2"]}}}""");
         Assert.True(put.StatusCode == HttpStatusCode.Created, await put.Content.ReadAsStringAsync());

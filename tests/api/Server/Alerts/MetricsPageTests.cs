@@ -20,7 +20,7 @@ public sealed partial class MetricsPageTests
     [Fact]
     public async Task Every_series_of_running_daemons_is_on_the_page_with_its_type_and_labels()
     {
-        await using var nodes = new ProcessNodes(2) { LogLevel = "error" };
+        await using var nodes = new ProcessNodes(2) { Hosted = [1], LogLevel = "error" };
         await nodes.StartAsync(0, 1);
         await nodes.AllUpAsync(0);
         string text = await nodes.GetAsync(0, "/metrics");

@@ -10,6 +10,10 @@ internal sealed class ProcessNodes : IAsyncDisposable
     /// <summary>For tests of what follows a verdict: a lease that outlasts a busy machine, and no wait beyond it.</summary>
     public const string WanWithoutTolerance = "timing: { profile: wan, tolerance: 0s }";
 
+    /// <summary>Before each read: tests poll, and the answers would otherwise keep a core busy.</summary>
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+
+    private readonly Dictionary<int, HostedDaemon> _hosted = [];
     private readonly string _folder = Directory.CreateTempSubdirectory("clusterd-").FullName;
     private readonly string _list;
     private readonly ClusterdProcess?[] _processes;
@@ -22,6 +26,9 @@ internal sealed class ProcessNodes : IAsyncDisposable
         _processes = new ClusterdProcess?[count];
         _clients = [.. Enumerable.Range(0, count).Select(Client)];
     }
+
+    /// <summary>The nodes that run as a <see cref="HostedDaemon"/>: without own signals, log, variables or metrics.</summary>
+    public IReadOnlyList<int> Hosted { get; init; } = [];
 
     /// <summary>Lines added to every configuration file.</summary>
     public string Extra { get; init; } = "";
@@ -54,16 +61,38 @@ internal sealed class ProcessNodes : IAsyncDisposable
 
     public async Task StartAsync(params int[] which)
     {
-        foreach (int at in which)
+        foreach (int at in which.Except(Hosted))
         {
             _processes[at]?.Dispose();
             Dictionary<string, string> variables = new(Environment.Concat(EnvironmentOf(at)));
-            _processes[at] = ClusterdProcess.Start(Programs, variables, "--config", Configure(at));
+            _processes[at] = ClusterdProcess.Start(Programs, variables, "--config", Configure(at, LogLevel));
         }
 
-        foreach (int at in which)
+        foreach (int at in which.Except(Hosted))
         {
             await this[at].ReadyAsync();
+        }
+
+        foreach (int at in which.Intersect(Hosted))
+        {
+            if (_hosted.Remove(at, out HostedDaemon? former))
+            {
+                await former.DisposeAsync();
+            }
+
+            _hosted[at] = new HostedDaemon(Configure(at));
+            await _hosted[at].ReadyAsync();
+        }
+    }
+
+    /// <summary>Waits until these daemons have ended, which they must do gracefully.</summary>
+    public async Task LeftAsync(params int[] which)
+    {
+        await Task.WhenAll(which.Intersect(Hosted).Select(at => _hosted[at].LeftAsync()));
+        foreach (int at in which.Except(Hosted))
+        {
+            (int code, string log) = await this[at].EndAsync();
+            Assert.True(code == 0, $"n{at + 1} exited with {code}: {log}");
         }
     }
 
@@ -74,7 +103,7 @@ internal sealed class ProcessNodes : IAsyncDisposable
         await Eventually.Holds(
             async () =>
             {
-                using HttpResponseMessage response = await _clients[at].GetAsync(new Uri("/v1/cluster", UriKind.Relative));
+                using HttpResponseMessage response = await SendAsync(at, HttpMethod.Get, "/v1/cluster");
                 last = await ApiFixture.JsonAsync(response);
                 return response.IsSuccessStatusCode && fits(last);
             },
@@ -92,26 +121,23 @@ internal sealed class ProcessNodes : IAsyncDisposable
     public static int Leader(JsonElement cluster) =>
         cluster.GetProperty("quorum").TryGetProperty("leader", out JsonElement leader) && leader.GetString() is { } name ? name[1] - '1' : -1;
 
-    public async Task<string> GetAsync(int at, string path) => await _clients[at].GetStringAsync(new Uri(path, UriKind.Relative));
+    public async Task<string> GetAsync(int at, string path)
+    {
+        using HttpResponseMessage response = await SendAsync(at, HttpMethod.Get, path);
+        return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+    }
 
     public async Task<HttpResponseMessage> SendAsync(int at, HttpMethod method, string path, string? body = null)
     {
+        await Task.Delay(method == HttpMethod.Get ? s_pause : TimeSpan.Zero);
         using HttpRequestMessage request = new(method, path);
         request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
         return await _clients[at].SendAsync(request);
     }
 
-    public async Task<HttpResponseMessage> PostAsync(int at, string path, string body)
-    {
-        using var content = new StringContent(body, Encoding.UTF8, "application/json");
-        return await _clients[at].PostAsync(new Uri(path, UriKind.Relative), content);
-    }
+    public Task<HttpResponseMessage> PostAsync(int at, string path, string body) => SendAsync(at, HttpMethod.Post, path, body);
 
-    public async Task<HttpResponseMessage> PutAsync(int at, string path, string body)
-    {
-        using var content = new StringContent(body, Encoding.UTF8, "application/json");
-        return await _clients[at].PutAsync(new Uri(path, UriKind.Relative), content);
-    }
+    public Task<HttpResponseMessage> PutAsync(int at, string path, string body) => SendAsync(at, HttpMethod.Put, path, body);
 
     public async ValueTask DisposeAsync()
     {
@@ -121,10 +147,12 @@ internal sealed class ProcessNodes : IAsyncDisposable
         }
 
         Array.ForEach(_clients, client => client.Dispose());
+        await Task.WhenAll(_hosted.Values.Select(daemon => daemon.DisposeAsync().AsTask()));
         await Task.Run(() => Directory.Delete(_folder, recursive: true));
     }
 
-    private string Configure(int at)
+    /// <summary>Writes a node's configuration file, and returns its path.</summary>
+    public string Configure(int at, string logLevel = "critical")
     {
         string name = $"n{at + 1}";
         string file = Path.Combine(_folder, $"{name}.yaml");
@@ -137,7 +165,7 @@ internal sealed class ProcessNodes : IAsyncDisposable
             peerTls: plain
             api: { listen: "127.0.0.1:0", anonymous: admin, socket: ./{{name}}.sock }
             members: { socket: ./{{name}}-m.sock }
-            logLevel: {{LogLevel}}
+            logLevel: {{logLevel}}
             {{Extra}}
             {{ExtraOf(at)}}
             """);
