@@ -1,8 +1,9 @@
 using System.Text.Json;
+using Cluster.Api.Cli.Tests;
 using Cluster.Api.Server.Tests.FenceNames;
 using Cluster.Api.Server.Tests.Support;
 
-namespace Cluster.Api.Cli.Tests;
+namespace Cluster.Api.Server.Tests;
 
 /// <summary>The life of a node with real daemons and the real command line, as an operator leads it.</summary>
 [Tier(Tier.Default)]
