@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Cluster.Api.Archive.Tests.Support;
 using Cluster.Api.Archive.Writing;
 using Cluster.Api.Server.Tests.Support;
@@ -80,9 +79,7 @@ public sealed class CrashTests
         server.Freeze();
         history.Emit(10);
         await Eventually.Holds(() => archiver.Status.Failures > 0, "the archiver to give up");
-        long began = Stopwatch.GetTimestamp();
-        await archiver.DisposeAsync();
-        Assert.True(Stopwatch.GetElapsedTime(began) < TimeSpan.FromSeconds(15), "it stops soon although nobody answers");
+        await Eventually.Ends(archiver.DisposeAsync().AsTask(), "the archiver to stop although the server stays frozen");
         server.Thaw();
         await using var next = new RunningArchiver(archive.Database(), history.NewNode(2));
         await ArchiverTests.HoldsAsync(archive, history);

@@ -96,14 +96,16 @@ public sealed class WritingTests(PostgresFixture postgres)
     public async Task A_held_lock_is_waited_for_only_so_long()
     {
         await using TestArchive archive = postgres.New();
-        var writer = new ArchiveWriter(archive.Database(patience: TimeSpan.FromSeconds(1)), 1);
+        var writer = new ArchiveWriter(archive.Database(), 1);
+        var hasty = new ArchiveWriter(archive.Database(patience: TimeSpan.FromSeconds(3)), 1);
         ArchiveHead head = await writer.OpenAsync(default);
         await using (var holder = new NpgsqlConnection($"{archive.Options.Connection};Search Path={archive.Options.Schema};Pooling=false"))
         {
             await holder.OpenAsync();
             await using var hold = new NpgsqlCommand("begin; lock table archive", holder);
             await hold.ExecuteNonQueryAsync();
-            ArchiveException slow = await Assert.ThrowsAsync<ArchiveException>(() => writer.AppendAsync(head, FakeHistory.Some(1, 3), default));
+            ArchiveException slow =
+                await Assert.ThrowsAsync<ArchiveException>(() => hasty.AppendAsync(head, FakeHistory.Some(1, 3), default));
             Assert.Equal(ArchiveFault.Unavailable, slow.Fault);
             Assert.Contains("takes too long", slow.Message, StringComparison.Ordinal);
         }

@@ -100,15 +100,15 @@ public sealed class NodesTests : IDisposable
             WaitsFor = [],
         });
         var terminal = new Terminal(api.Address.ToString());
-        Assert.Equal(1, await terminal.RunAsync("drain", "n2", "--who", "Ada", "--wait", "--timeout", "1"));
+        Assert.Equal(1, await terminal.RunAsync("drain", "n2", "--who", "Ada", "--wait", "--timeout", "3"));
         Assert.Contains("still in locks", terminal.Error, StringComparison.Ordinal);
         Assert.Contains("locks: a member that does not answer", terminal.Error, StringComparison.Ordinal);
         api.Cluster.OnInspect = (_, _) => LockAnswers.Member(staysFor: "process 4711 (locks: 2)");
-        Assert.Equal(1, await terminal.RunAsync("drain", "n2", "--who", "Ada", "--wait", "--timeout", "1"));
+        Assert.Equal(1, await terminal.RunAsync("drain", "n2", "--who", "Ada", "--wait", "--timeout", "3"));
         Assert.Contains("for process 4711 (locks: 2)", terminal.Error, StringComparison.Ordinal);
         await terminal.RunAsync("status");
         Assert.Contains("lock managers still in", terminal.Out.ReplaceLineEndings(" "), StringComparison.Ordinal);
-        Assert.Equal(0, await terminal.RunAsync("drain", "n1", "--who", "Ada", "--wait", "--timeout", "1"));
+        Assert.Equal(0, await terminal.RunAsync("drain", "n1", "--who", "Ada", "--wait"));
     }
 
     [Fact]

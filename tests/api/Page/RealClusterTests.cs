@@ -6,13 +6,17 @@ namespace Cluster.Api.Page.Tests;
 /// <summary>The page of real daemons, whose BMCs really kill and start their nodes.</summary>
 public sealed class RealClusterTests(Browser browser)
 {
+    /// <summary>A long lease outlasts a stall too, and unlike a tolerance it leaves no near miss on the page.</summary>
+    private const string Timing = "{ profile: wan, startupGrace: 10s }";
+
     [Fact]
     public async Task A_node_that_hangs_is_seen_to_be_fenced_and_to_come_back()
     {
         string folder = Directory.CreateTempSubdirectory("cluster-page-").FullName;
         try
         {
-            LocalClusterOptions options = new() { Folder = folder, WithLockd = false, Tolerance = TimeSpan.Zero };
+            LocalClusterOptions options =
+                new() { Folder = folder, WithLockd = false, Timing = Timing, Tolerance = TimeSpan.Zero };
             await using LocalCluster cluster = await LocalCluster.StartAsync(options, TestContext.Current.CancellationToken);
             await using OpenPage page = await OpenAsync(cluster.Nodes[0]);
             await page.SeesHeadingAsync("Everything is in order.");

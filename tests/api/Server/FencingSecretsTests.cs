@@ -75,7 +75,10 @@ public sealed class FencingSecretsTests : IDisposable
 
         await using var hunt = new SecretHunt(HookSecret, RedfishSecret, TokenSecret, PlugInSecret) { MayBeBeside = "hostlist=n3" };
         ulong life = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/nodes/n3")).RootElement.GetProperty("incarnation").GetUInt64();
+        File.WriteAllText(_folder["unseen"], "");
         nodes[2].Crash();
+        await Eventually.Holds(() => hunt.Saw("planted-plug-in"), "a plug-in to be seen at work");
+        File.Delete(_folder["unseen"]);
         JsonElement attempt = default;
         await Eventually.Holds(
             async () =>
@@ -94,7 +97,6 @@ public sealed class FencingSecretsTests : IDisposable
         Assert.Contains(redfish.Orders, order => order.Contains("Off", StringComparison.Ordinal));
         Assert.True(kubernetes.IsTainted("n3"));
         Assert.Equal("off", File.ReadAllText(_folder["power"]).Trim());
-        Assert.True(hunt.Saw("planted-plug-in"), "no plug-in was seen at work");
         await hunt.RequireNoneAsync(nodes, "hook");
     }
 
@@ -133,7 +135,7 @@ public sealed class FencingSecretsTests : IDisposable
         gethosts) echo "$hostlist"; exit 0 ;;
         esac
         [ "$community" = "{PlugInSecret}" ] || exit 1
-        sleep 0.3
+        while sleep 0.3; [ -e {_folder["unseen"]} ]; do :; done
         case $1 in
         off|on) echo $1 > {_folder["power"]} ;;
         esac

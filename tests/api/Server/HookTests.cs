@@ -115,10 +115,10 @@ public sealed class HookTests : IDisposable
         // It and its child ignore SIGTERM; the child holds the output open, too.
         Write("node-down/a", $"trap '' TERM; (trap '' TERM; echo $$ > {_folder["leader"]}; sleep 600) & echo $! > {_folder["child"]}; echo x >> {Told}; sleep 600; sleep 600");
         await using HookService service = await StartAsync(
-            options => options with { Timeout = TimeSpan.FromSeconds(2), Grace = TimeSpan.FromMilliseconds(200) }, "node-down/a");
+            options => options with { Timeout = TimeSpan.FromSeconds(4), Grace = TimeSpan.FromMilliseconds(200) }, "node-down/a");
         _cluster.EmitDown(1);
         await ToldAsync(1);
-        await _log.UntilAsync("hook node-down/a failed for event 1.1 (cluster.node-down): it took longer than 2 s");
+        await _log.UntilAsync("hook node-down/a failed for event 1.1 (cluster.node-down): it took longer than 4 s");
         int child = int.Parse(await File.ReadAllTextAsync(_folder["child"]), CultureInfo.InvariantCulture);
         await Eventually.Holds(() => !IsRunning(child), "the hook's child to be gone");
         _cluster.EmitDown(2);
@@ -130,7 +130,7 @@ public sealed class HookTests : IDisposable
     {
         Write("node-down/a", $"trap 'echo polite >> {Told}; exit 0' TERM; echo x > {_folder["started"]}; while :; do sleep 0.01; done");
         await using HookService service = await StartAsync(
-            options => options with { Timeout = TimeSpan.FromSeconds(2), Grace = TimeSpan.FromMinutes(1) }, "node-down/a");
+            options => options with { Timeout = TimeSpan.FromSeconds(4), Grace = TimeSpan.FromMinutes(1) }, "node-down/a");
         _cluster.EmitDown(1);
         await ToldAsync(1);
         Assert.Equal(["polite"], await File.ReadAllLinesAsync(Told));

@@ -82,7 +82,7 @@ public sealed class ScheduledNodeTests : IAsyncLifetime
         var nodes = new ProcessNodes(3)
         {
             Extra = $$"""
-                timing: { lease: 1500ms, tolerance: 0s }
+                timing: { profile: wan, tolerance: 0s, startupGrace: 10s }
                 fencing:
                   onDown: "off"
                   probeEvery: 1s

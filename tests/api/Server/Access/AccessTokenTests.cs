@@ -76,17 +76,17 @@ public sealed class AccessTokenTests
     [Fact]
     public async Task Whoever_tries_many_secrets_at_once_is_told_to_wait()
     {
-        ApiLimits limits = ApiFixture.ShortLimits with { RefusalPause = TimeSpan.FromSeconds(1), RefusalsAtOnce = 3 };
+        ApiLimits limits = ApiFixture.ShortLimits with { RefusalPause = TimeSpan.FromHours(1), RefusalsAtOnce = 3 };
         await using ApiFixture api = await ApiFixture.StartAsync(limits: limits);
-        HttpStatusCode[] answers = await Task.WhenAll(Enumerable.Range(0, 10).Select(async _ =>
+        Task<HttpStatusCode>[] answers = [.. Enumerable.Range(0, 4).Select(async _ =>
         {
             using HttpRequestMessage request = new(HttpMethod.Get, "/v1/cluster");
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", "admin.guess");
             using HttpResponseMessage response = await api.Client.SendAsync(request);
             return response.StatusCode;
-        }));
-        Assert.Contains(HttpStatusCode.TooManyRequests, answers);
-        Assert.Contains(HttpStatusCode.Unauthorized, answers);
+        })];
+        Assert.Equal(HttpStatusCode.TooManyRequests, await await Task.WhenAny(answers));
+        Assert.Equal(3, answers.Count(answer => !answer.IsCompleted));
         using HttpResponseMessage other = await api.Client.GetAsync("/v1/cluster");
         Assert.Equal(HttpStatusCode.OK, other.StatusCode);
     }

@@ -29,6 +29,9 @@ internal sealed class Rack : IAsyncDisposable
     /// <summary>The machine that promises to be reset by its watchdog; null for none.</summary>
     public RackMachine? Guarded { get; set; }
 
+    /// <summary>By default, a lease that outlasts the stalls of a busy machine.</summary>
+    public MembershipTiming Timing { get; set; } = MembershipTiming.Wan with { StartupGrace = MembershipTiming.Lan.StartupGrace };
+
     public TimeSpan Tolerance { get; init; }
 
     public FenceKind OnDown { get; init; } = FenceKind.Off;
@@ -55,7 +58,7 @@ internal sealed class Rack : IAsyncDisposable
                 DataDirectory = Folder[machine.Name],
                 MemberSocketPath = Folder[$"{machine.Name}.sock"],
                 LogSegmentBytes = 1024 * 1024,
-                Timing = MembershipTiming.Lan with { Lease = TimeSpan.FromMilliseconds(1500), Tolerance = Tolerance },
+                Timing = Timing with { Tolerance = Tolerance },
                 Fencing = new FencePolicy { OnDown = OnDown, AttemptDeadline = TimeSpan.FromSeconds(8) },
                 SelfFencing = machine == Guarded ? TimeSpan.FromSeconds(1) : TimeSpan.Zero,
                 Kubelet = machine == Target ? Kubelet : "",

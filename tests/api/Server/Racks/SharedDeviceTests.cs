@@ -16,6 +16,7 @@ public sealed class SharedDeviceTests : IAsyncDisposable
     private readonly Rack _rack = new()
     {
         More = [.. Enumerable.Range(4, 6).Select(number => new RackMachine($"n{number}", Guid.NewGuid()))],
+        Timing = Membership.MembershipTiming.Lan with { Lease = TimeSpan.FromMilliseconds(1500) },
         Tolerance = TimeSpan.FromSeconds(10),
     };
 

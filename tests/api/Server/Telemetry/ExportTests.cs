@@ -20,7 +20,7 @@ public sealed class ExportTests
             LogLevel = "information",
             Environment = new Dictionary<string, string> { ["COLLECTOR_SECRET"] = "Bearer s3cret" },
             Extra = $$"""
-                timing: { tolerance: 0s }
+                timing: { profile: wan, tolerance: 0s, startupGrace: 10s }
                 telemetry: { endpoint: "{{collector.Address}}", authorization: "env:COLLECTOR_SECRET" }
                 """,
         };

@@ -32,7 +32,8 @@ public sealed partial class LiveDryRunTests
     public async Task The_answer_is_the_real_ones()
     {
         await using LiveNode node = await LiveNode.StartAsync();
-        await using ApiFixture api = await ApiFixture.ServeAsync(node.Cluster, new Http.ApiLimits(), fencing: node.Bench.Engine);
+        Http.ApiLimits limits = new() { LeaderWait = Eventually.Deadline, CommitWait = Eventually.Deadline };
+        await using ApiFixture api = await ApiFixture.ServeAsync(node.Cluster, limits, fencing: node.Bench.Engine);
         int refused = 0;
         foreach ((string method, string path, string? body) in s_writes)
         {

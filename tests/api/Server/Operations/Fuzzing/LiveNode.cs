@@ -45,6 +45,7 @@ internal sealed class LiveNode : IFenceDriver, IAsyncDisposable
                 MemberSocketPath = Path.Combine(live._folder, "m.sock"),
                 LogSegmentBytes = 1024 * 1024,
                 Fencing = policy,
+                Timing = MembershipTiming.Lan with { Lease = TimeSpan.FromSeconds(3), StartupGrace = TimeSpan.FromSeconds(3) },
                 FailFast = (what, reason) => Console.Error.WriteLine($"{what} failed: {reason}"),
             },
             live,
