@@ -22,19 +22,30 @@ public sealed class LargeMetricsTests
     }
 
     [Fact]
-    public async Task A_learner_of_a_small_cluster_exports_what_a_voter_does() =>
-        Assert.Equal((await ScrapeAsync(32, "n2")).Length, (await ScrapeAsync(32, "n9")).Length);
+    public async Task A_learner_of_a_small_cluster_exports_what_a_voter_does()
+    {
+        (string[] voter, string[] learner) = (await ScrapeAsync(32, "n2"), await ScrapeAsync(32, "n9"));
+
+        Assert.Contains("""cluster_node_state{node="n32",state="down"} 1""", learner);
+        Assert.Equal(voter.Length, learner.Length);
+        Assert.All(voter.Except(learner), own => Assert.Matches("^cluster_(build_info|lock).*n2\"", own));
+        Assert.All(learner.Except(voter), own => Assert.Matches("^cluster_(build_info|lock).*n9\"", own));
+    }
 
     [Theory]
-    [InlineData("n2", """cluster_node_state{node="n1000",state="down"} 1""")]
-    [InlineData("n2", """cluster_fence_open_failures{node="n1000"} 1""")]
-    [InlineData("n2", "cluster_metrics_dropped_measurements_total 0")]
-    [InlineData("n9", """cluster_node_state{node="n9",state="up"} 1""")]
-    [InlineData("n9", """cluster_peer_connected{peer="n1"} 1""")]
-    [InlineData("n9", """cluster_group_members{group="default"} 700""")]
-    [InlineData("n9", """cluster_fence_path_wrong{node="n10",source="cluster"} 1""")]
-    public async Task What_alerts_need_is_still_exported(string node, string series) =>
-        Assert.Contains(series, await ScrapeAsync(1000, node));
+    [InlineData(
+        "n2",
+        """cluster_node_state{node="n1000",state="down"} 1""",
+        """cluster_fence_open_failures{node="n1000"} 1""",
+        "cluster_metrics_dropped_measurements_total 0")]
+    [InlineData(
+        "n9",
+        """cluster_node_state{node="n9",state="up"} 1""",
+        """cluster_peer_connected{peer="n1"} 1""",
+        """cluster_group_members{group="default"} 700""",
+        """cluster_fence_path_wrong{node="n10",source="cluster"} 1""")]
+    public async Task What_alerts_need_is_still_exported(string node, params string[] series) =>
+        Assert.Empty(series.Except(await ScrapeAsync(1000, node)));
 
     /// <summary>The worst case: a group, a link, an unusable device and a path in the file for every node.</summary>
     private static async Task<string[]> ScrapeAsync(int size, string self)
