@@ -10,7 +10,15 @@ public sealed class DaemonFileTests
 {
     public static TheoryData<string> Sets => ChartRenderer.Values("values");
 
+    [Tier(Tier.Full)]
     [Theory, MemberData(nameof(Sets))]
+    public Task The_daemon_accepts_the_file_of_every_set(string values) => The_daemon_accepts_its_file(values);
+
+    [Theory]
+    [InlineData("archive.yaml")]
+    [InlineData("five-nodes.yaml")]
+    [InlineData("kubernetes-fencing.yaml")]
+    [InlineData("settings.yaml")]
     public async Task The_daemon_accepts_its_file(string values)
     {
         ManifestSet set = await ChartRenderer.ManifestsAsync(values);

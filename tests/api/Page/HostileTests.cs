@@ -9,15 +9,8 @@ public sealed class HostileTests(Browser browser)
 {
     private const string Markup = "<img src=x onerror=window.taken=1><script>window.taken=1</script>";
 
-    [Theory]
-    [InlineData("")]
-    [InlineData("nodes")]
-    [InlineData("nodes/" + Markup)]
-    [InlineData("fencing")]
-    [InlineData("locks")]
-    [InlineData("locks/accounts")]
-    [InlineData("events")]
-    public async Task Markup_from_the_cluster_is_shown_as_it_is_written(string view)
+    [Fact]
+    public async Task Markup_from_the_cluster_is_shown_as_it_is_written()
     {
         FakeCluster cluster = Scenes.FencingFailed();
         cluster.Nodes[1] = cluster.Nodes[1] with { Name = Markup, ApiUrl = "javascript:window.taken=1", Addresses = [Markup], Labels = new Dictionary<string, string> { [Markup] = Markup } };
@@ -26,9 +19,17 @@ public sealed class HostileTests(Browser browser)
         cluster.OnInspect = LockScenes.Named(Markup);
         cluster.EmitAt(DateTimeOffset.UtcNow, new ClusterEvent { Index = 9500, Ordinal = 1, NodeDown = new NodeDownEvent { Name = Markup, Reason = Markup } });
         await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Operator);
-        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address, Uri.EscapeDataString(view).Replace("%2F", "/", StringComparison.Ordinal));
-        await page.SeesAsync("onerror=window.taken=1");
-        Assert.False(await page.Tab.EvaluateAsync<bool>("'taken' in window"), "text from the cluster was run");
-        Assert.Equal(0, await page.Tab.Locator("img, body script, [onerror], a[href^=javascript]").CountAsync());
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address, "events");
+        string[] views = ["", "nodes", $"nodes/{Markup}", "fencing", "locks", "locks/accounts", "events"];
+        foreach (string view in views)
+        {
+            // The page's own listener runs first, and replaces the former view.
+            await page.Tab.EvaluateAsync(
+                "to => new Promise(done => { addEventListener('hashchange', () => done()); location.hash = to; })",
+                "#/" + Uri.EscapeDataString(view).Replace("%2F", "/", StringComparison.Ordinal));
+            await page.SeesAsync("onerror=window.taken=1");
+            Assert.False(await page.Tab.EvaluateAsync<bool>("'taken' in window"), $"text from the cluster was run in #/{view}");
+            Assert.Equal(0, await page.Tab.Locator("img, body script, [onerror], a[href^=javascript]").CountAsync());
+        }
     }
 }

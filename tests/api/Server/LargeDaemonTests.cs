@@ -4,7 +4,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>Real daemons, with all their instruments, in a cluster whose other nodes are listed but never started.</summary>
-[Tier(Tier.Default)]
+[Tier(Tier.Full)]
 public sealed class LargeDaemonTests
 {
     [Fact]

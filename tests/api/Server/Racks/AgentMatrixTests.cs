@@ -31,15 +31,23 @@ public sealed class AgentMatrixTests
         NoEffect,
     }
 
-    public static TheoryData<string> Agents => [.. s_evidence.Keys];
+    public static TheoryData<string> OtherAgents => [.. s_evidence.Keys.Where(agent => agent is not ("ipmi" or "webhook"))];
 
     [Fact]
     public void The_matrix_has_every_built_in_agent() =>
         Assert.Equal(FencePlugIns.With("c", "n", []).Words.Order(), s_evidence.Keys.Order());
 
+    [Tier(Tier.Full)]
+    [Theory]
+    [MemberData(nameof(OtherAgents))]
+    public Task Only_the_right_target_gives_evidence_to_the_other_agents(string agent) =>
+        Only_the_right_target_gives_evidence(agent);
+
+    /// <summary>One device that reports an identity, and one that does not.</summary>
     [Tier(Tier.Default)]
     [Theory]
-    [MemberData(nameof(Agents))]
+    [InlineData("ipmi")]
+    [InlineData("webhook")]
     public async Task Only_the_right_target_gives_evidence(string agent)
     {
         (Wiring Wiring, Evidence Evidence, string Detail)[] all =
@@ -95,6 +103,13 @@ public sealed class AgentMatrixTests
             Wiring.Neighbour when hasNoIdentity => new MemoryPowerSwitch(on: true),
             _ => machine,
         };
+        bool isSelfFencing = s_evidence[agent] == Evidence.SelfFenced;
+        if (isSelfFencing)
+        {
+            // The wait for the reset grows with the lease, and must fit into an attempt.
+            rack.Timing = Membership.MembershipTiming.Lan with { Lease = TimeSpan.FromMilliseconds(1500) };
+        }
+
         rack.Guarded = agent == "watchdog" && wiring != Wiring.AlwaysOff ? machine : null;
         await rack.StartAsync();
         await rack.AddAsync(agent switch
@@ -113,7 +128,6 @@ public sealed class AgentMatrixTests
             : [Readiness.Ready, Readiness.Degraded, Readiness.NotReady]);
 
         // Where the device reports no identity, or reads no state, only the target's own answers can reveal the mistake.
-        bool isSelfFencing = s_evidence[agent] == Evidence.SelfFenced;
         bool onlyAnswersReveal = (isSelfFencing && wiring == Wiring.NoEffect) || (hasNoIdentity && wiring == Wiring.Neighbour);
         if (onlyAnswersReveal)
         {
