@@ -6,16 +6,30 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Packaging.Tests;
 
-/// <summary>The Debian packages, with the RPMs beside them, built once for all tests, when the first one asks.</summary>
+/// <summary>The Debian packages, with the RPMs and NuGet packages beside them, built once, when the first one asks.</summary>
 public sealed class BuiltPackages : IDisposable
 {
     internal const string NewerVersion = "99.0.0";
     private const int NoRuntime = 3;
 
     private readonly TemporaryFolder _made = new();
+    private readonly TemporaryFolder _unpacked = new();
     private readonly Lazy<Task<(string, string, string)>> _built;
+    private readonly Lazy<Task<UnpackedPackage>> _programs;
+    private readonly Lazy<Task<UnpackedPackage>> _plugIns;
 
-    public BuiltPackages() => _built = new(BuildAsync);
+    public BuiltPackages()
+    {
+        _built = new(BuildAsync);
+        _programs = new(async () => await UnpackedPackage.OfAsync((await GetAsync()).Programs, _unpacked["programs"]));
+        _plugIns = new(async () => await UnpackedPackage.OfAsync((await GetAsync()).PlugIns, _unpacked["plug-ins"]));
+    }
+
+    /// <summary>The files of the main package. All tests share them, so none may change them.</summary>
+    internal Task<UnpackedPackage> ProgramsAsync() => _programs.Value;
+
+    /// <summary>The same for the package for plug-ins.</summary>
+    internal Task<UnpackedPackage> PlugInsAsync() => _plugIns.Value;
 
     /// <summary>Skips the test where they can't be built or installed.</summary>
     /// <returns>Files of one folder: the package with the programs, that for plug-ins of others, and the first one as <see cref="NewerVersion"/>.</returns>
@@ -24,7 +38,11 @@ public sealed class BuiltPackages : IDisposable
     /// <summary>Where a file of the repository is.</summary>
     internal static string Source(string path, [CallerFilePath] string file = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../..", path));
 
-    public void Dispose() => _made.Dispose();
+    public void Dispose()
+    {
+        _made.Dispose();
+        _unpacked.Dispose();
+    }
 
     private async Task<(string, string, string)> BuildAsync()
     {
@@ -37,7 +55,7 @@ public sealed class BuiltPackages : IDisposable
         else
         {
             ProcessResult built = await ProcessRunner.RunAsync(
-                Source("cluster"), ["package", "--only", "debian,rpm", "--out", _made.Path], TimeSpan.FromMinutes(10));
+                Source("cluster"), ["package", "--only", "debian,rpm,nuget", "--out", _made.Path], TimeSpan.FromMinutes(10));
             Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
             Assert.True(built.ExitCode == 0, built.Output + built.Error);
         }

@@ -9,6 +9,7 @@ namespace Cluster.Packaging.Tests;
 public sealed partial class ContentTests(BuiltPackages packages)
 {
     [Fact]
+    [Tier(Tier.Full)]
     public async Task Lintian_reports_no_error_and_only_the_runtimes_zlib_is_overridden()
     {
         Assert.SkipUnless(Programs.Installed("lintian"), Programs.Missing("lintian"));
@@ -29,7 +30,7 @@ public sealed partial class ContentTests(BuiltPackages packages)
     [Fact]
     public async Task There_is_no_build_litter_and_no_dead_link()
     {
-        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        UnpackedPackage root = await packages.ProgramsAsync();
 
         Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry));
         Assert.Equal(
@@ -62,7 +63,7 @@ public sealed partial class ContentTests(BuiltPackages packages)
     [InlineData("usr/sbin/lockd", "--spa", "--space")]
     public async Task Each_program_has_completions(string program, string typed, string expected)
     {
-        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        UnpackedPackage root = await packages.ProgramsAsync();
         string name = Path.GetFileName(program);
 
         string bash = $$"""

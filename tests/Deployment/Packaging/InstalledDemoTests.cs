@@ -13,15 +13,20 @@ namespace Cluster.Packaging.Tests;
 [CollectionDefinition(nameof(InstalledDemoTests), DisableParallelization = true)]
 public sealed class InstalledDemoTests(BuiltPackages packages)
 {
-    /// <summary>Only the built-in simulator can lie, so the second case needs no ipmi_sim even where that is installed.</summary>
+    /// <summary>Only the built-in simulator can lie, so the first case needs no ipmi_sim even where that is installed.</summary>
     [Theory]
-    [InlineData("--stop", "follower")]
+    [Tier(Tier.Full)]
     [InlineData("--break", "bmc-lies", "--tolerance=0")]
     [InlineData("--engine", Engines.DotNext, "--tolerance=0")]
+    public Task It_fences_with_a_lying_BMC_and_with_the_other_engine(string option, params string[] more) =>
+        It_fences_a_node_and_leaves_nothing_behind(option, more);
+
+    [Theory]
+    [InlineData("--stop", "follower")]
     public async Task It_fences_a_node_and_leaves_nothing_behind(string option, params string[] more)
     {
         Assert.SkipUnless(Programs.Installed("ip", "pgrep"), Programs.Missing("ip", "pgrep"));
-        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        UnpackedPackage root = await packages.ProgramsAsync();
         using TemporaryFolder home = new();
         string dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
 
@@ -47,7 +52,8 @@ public sealed class InstalledDemoTests(BuiltPackages packages)
     [Fact]
     public async Task It_names_a_program_that_is_missing()
     {
-        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        using TemporaryFolder own = new();
+        UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs, own["root"]);
         File.Delete(root["usr/lib/clusterd/lockd"]);
 
         ProcessResult demo = await ProcessRunner.RunAsync(root["usr/bin/clusterctl"], ["demo"], Eventually.Deadline);

@@ -11,7 +11,7 @@ public sealed partial class ManPageTests(BuiltPackages packages)
     public async Task Every_command_option_and_key_of_the_reference_is_on_a_page_that_renders_without_a_warning()
     {
         Assert.SkipUnless(Programs.Installed("man", "groff"), Programs.Missing("man", "groff"));
-        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        UnpackedPackage root = await packages.ProgramsAsync();
         Dictionary<string, string> pages = [];
         foreach (string file in Directory.GetFiles(root["usr/share/man"], "*.gz", SearchOption.AllDirectories))
         {

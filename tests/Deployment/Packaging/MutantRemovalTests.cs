@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
 using Cluster.Tests.DevCluster;
@@ -5,14 +7,14 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Packaging.Tests;
 
-/// <summary>The deliberate bugs that prove the checkers are in no shipped program.</summary>
+/// <summary>The deliberate bugs that prove the checkers are in no shipped program or library.</summary>
 public sealed partial class MutantRemovalTests(BuiltPackages packages)
 {
     private static readonly string[] s_folders = ["membership", "fencing-agents", "dlm-adapter", "api"];
 
     [Fact]
     [Tier(Tier.Shipped)]
-    public async Task No_shipped_program_contains_the_name_of_a_mutant()
+    public async Task No_shipped_program_or_library_contains_the_name_of_a_mutant()
     {
         string[] names =
         [
@@ -26,12 +28,21 @@ public sealed partial class MutantRemovalTests(BuiltPackages packages)
         Assert.Contains("DeclareDownEarly", NamesIn(RepositoryLayout.Root + "/membership/Core/bin/"
             + $"{RepositoryLayout.Configuration}/net10.0/Cluster.Membership.dll", names));
 
-        (string programs, string plugIns, _) = await packages.GetAsync();
-        using UnpackedPackage main = await UnpackedPackage.OfAsync(programs);
-        using UnpackedPackage host = await UnpackedPackage.OfAsync(plugIns);
-        string[] files = [.. Directory.GetFiles(main["usr/lib/clusterd"]), host["usr/lib/clusterd/clusterd-plugins"]];
+        using TemporaryFolder libraries = new();
+        foreach (string package in Directory.GetFiles(Path.GetDirectoryName((await packages.GetAsync()).Programs)!, "*.nupkg"))
+        {
+            ZipFile.ExtractToDirectory(package, libraries.Path, overwriteFiles: true);
+        }
+
+        UnpackedPackage main = await packages.ProgramsAsync(), host = await packages.PlugInsAsync();
+        string[] files =
+        [
+            .. Directory.GetFiles(main["usr/lib/clusterd"]), host["usr/lib/clusterd/clusterd-plugins"],
+            .. Directory.GetFiles(libraries.Path, "*.dll", SearchOption.AllDirectories),
+        ];
 
         Assert.Contains(main["usr/lib/clusterd/lockd"], files);
+        Assert.Contains(libraries["lib/net10.0/Cluster.Locks.dll"], files);
         Assert.All(files, file => Assert.Empty(NamesIn(file, names)));
     }
 
@@ -96,10 +107,12 @@ public sealed partial class MutantRemovalTests(BuiltPackages packages)
 
     private static string[] NamesIn(string file, string[] names)
     {
-        byte[] program = File.ReadAllBytes(file);
-        return [.. names.Where(name => Has(Encoding.UTF8.GetBytes(name)) || Has(Encoding.Unicode.GetBytes(name)))];
-
-        bool Has(byte[] name) => program.AsSpan().IndexOf(name) >= 0;
+        // With one character for each byte, a single pass looks for all names in UTF-8 and UTF-16.
+        string program = Encoding.Latin1.GetString(File.ReadAllBytes(file));
+        string[] forms = [.. names, .. names.Select(name => Encoding.Latin1.GetString(Encoding.Unicode.GetBytes(name)))];
+        return program.AsSpan().ContainsAny(SearchValues.Create(forms, StringComparison.Ordinal))
+            ? [.. forms.Where(form => program.Contains(form, StringComparison.Ordinal))]
+            : [];
     }
 
     [GeneratedRegex(@"(?<=^    )(?!None\b)\w+(?= =)", RegexOptions.Multiline)]

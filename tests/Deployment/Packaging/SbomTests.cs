@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cluster.Tests.DevCluster;
-using Cluster.Tests.Support;
 
 namespace Cluster.Packaging.Tests;
 
@@ -33,10 +32,8 @@ public sealed class SbomTests(BuiltPackages packages)
     [Fact]
     public async Task The_SBOM_names_each_program_with_its_libraries_and_runtime()
     {
-        (string programs, string plugIns, _) = await packages.GetAsync();
-        using TemporaryFolder root = new();
-        await ThrowAwayRoot.RunAsync("dpkg-deb", ["--extract", programs, root.Path]);
-        await ThrowAwayRoot.RunAsync("dpkg-deb", ["--extract", plugIns, root.Path]);
+        string programs = (await packages.GetAsync()).Programs;
+        UnpackedPackage root = await packages.ProgramsAsync(), host = await packages.PlugInsAsync();
         JsonNode sbom = JsonNode.Parse(File.ReadAllText(SbomOf(programs)))!;
         Dictionary<string, JsonNode> components = sbom["components"]!.AsArray()
             .ToDictionary(each => (string)each!["bom-ref"]!, each => each!);
@@ -54,7 +51,7 @@ public sealed class SbomTests(BuiltPackages packages)
         Assert.All(components.Values, each => Assert.NotEmpty(each["licenses"]!.AsArray()));
         foreach ((string name, (string project, string[] runtimes)) in s_programs)
         {
-            byte[] program = File.ReadAllBytes(root[$"usr/lib/clusterd/{name}"]);
+            byte[] program = File.ReadAllBytes((name == "clusterd-plugins" ? host : root)[$"usr/lib/clusterd/{name}"]);
             ILookup<string, JsonNode> parts = contents[name].ToLookup(each => (string)each["type"]!);
             Assert.Equal(HashOf(program), (string?)components[name]["hashes"]![0]!["content"]);
             Assert.Equal(

@@ -1,27 +1,21 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Packaging.Tests;
 
 /// <summary>The files of a package in a folder that every user can read. No maintainer script runs.</summary>
-internal sealed class UnpackedPackage : IDisposable
+internal sealed class UnpackedPackage(string root)
 {
-    private readonly TemporaryFolder _folder = new();
+    public string Root => root;
 
-    public string Root => _folder.Path;
-
-    public string this[string path] => _folder[path];
+    public string this[string path] => Path.Combine(root, path);
 
     /// <summary>All files, links and folders, relative to <see cref="Root"/>.</summary>
     public string[] Entries => [.. Directory.EnumerateFileSystemEntries(Root, "*", SearchOption.AllDirectories)
         .Select(entry => Path.GetRelativePath(Root, entry))];
 
-    public static async Task<UnpackedPackage> OfAsync(string package)
+    /// <summary>Unpacks into a new folder within a temporary one, and opens both to every user.</summary>
+    public static async Task<UnpackedPackage> OfAsync(string package, string folder)
     {
-        UnpackedPackage unpacked = new();
-        await ThrowAwayRoot.RunAsync("dpkg-deb", ["--extract", package, unpacked.Root]);
-        await ThrowAwayRoot.RunAsync("chmod", ["755", unpacked.Root]);
-        return unpacked;
+        await ThrowAwayRoot.RunAsync("dpkg-deb", ["--extract", package, folder]);
+        await ThrowAwayRoot.RunAsync("chmod", ["755", folder, Path.GetDirectoryName(folder)!]);
+        return new UnpackedPackage(folder);
     }
-
-    public void Dispose() => _folder.Dispose();
 }
