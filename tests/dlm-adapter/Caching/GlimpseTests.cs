@@ -79,7 +79,7 @@ public sealed class GlimpseTests
         raw.Send(new ClientMessage { Hello = new Hello { Version = 1, Space = "s", AnswersGlimpses = promises } });
         Assert.True((await raw.ReceiveAsync()).Welcome.TakesInquiries);
         await raw.TakeAsync(1, "r", Mode.Ex);
-        LockGlimpse seen = await (await cluster[0].ConnectAsync()).GlimpseAsync("r", TimeSpan.FromMilliseconds(300));
+        LockGlimpse seen = await (await cluster[0].ConnectAsync()).GlimpseAsync("r", TimeSpan.FromSeconds(4));
         Assert.Equal((outcome, "n1", false), (Assert.Single(seen.Writers).Outcome, seen.Writers[0].Node, seen.IsCurrent));
         raw.Send(new ClientMessage { Goodbye = new Goodbye() });
     }

@@ -116,10 +116,11 @@ public sealed class LiveDevicesTests : IAsyncDisposable
             told.Add(request.Deadline);
             return Task.FromResult(FenceResult.Failed(FenceFailure.Unreachable, "no answer"));
         });
-        _set.Apply([Device("a", version: 1) with { Tries = 2, OffTimeout = TimeSpan.FromSeconds(8) }]);
-        await OffAsync("a");
-        Assert.InRange(told[0], TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(4));
-        Assert.InRange(told[1], TimeSpan.FromSeconds(6), TimeSpan.FromSeconds(8));
+        _set.Apply([Device("a", version: 1) with { Tries = 2, OffTimeout = TimeSpan.FromMinutes(8) }]);
+        await new FenceExecutor(_set).ExecuteAsync(
+            new FenceAttempt("n1", 1, FenceAction.Off, TimeSpan.FromMinutes(20)) { Devices = ["a"] }, CancellationToken.None);
+        Assert.InRange(told[0], TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(4));
+        Assert.InRange(told[1], TimeSpan.FromMinutes(6), TimeSpan.FromMinutes(8));
     }
 
     [Fact]

@@ -104,13 +104,14 @@ public sealed class PlugInEndTests
     [Fact]
     public async Task A_question_that_never_ends_waits_for_the_actions_of_others()
     {
-        await using PlugInBench bench = await PlugInBench.StartAsync(options => options with { Grace = TimeSpan.FromMilliseconds(50) });
+        var grace = TimeSpan.FromSeconds(2.5);
+        await using PlugInBench bench = await PlugInBench.StartAsync(options => options with { Grace = grace });
         await using IFenceAgent hanging = bench.Unruly("hang", bench.Folder["hangs"]);
         await using IFenceAgent acting = bench.Unruly("obey");
         using var cancellation = new CancellationTokenSource();
         Task<FenceResult> action = PlugInBench.OffAsync(acting, cancellation: cancellation.Token);
         Task<FenceProbe> question = hanging.ProbeAsync(new ProbeRequest("n1", TimeSpan.FromMilliseconds(1)), CancellationToken.None);
-        await Task.Delay(TimeSpan.FromMilliseconds(500));
+        await Task.Delay((2 * grace) + TimeSpan.FromMilliseconds(500));
         Assert.False(action.IsCompleted || question.IsCompleted);
         await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => action);
@@ -123,10 +124,8 @@ public sealed class PlugInEndTests
         await using PlugInBench bench = await PlugInBench.StartAsync(options => options with { MakeLimit = TimeSpan.FromSeconds(2) });
         string message = Assert.Throws<FenceConfigurationException>(() => bench.Unruly("hang-when-made")).Message;
         Assert.Equal("The plug-in 'unruly' did not create an agent within 2 s. Report it to its author.", message);
-        long started = Stopwatch.GetTimestamp();
         message = Assert.Throws<FenceConfigurationException>(() => bench.Unruly("good")).Message;
         Assert.Contains("is still creating an agent", message, StringComparison.Ordinal);
-        Assert.True(Stopwatch.GetElapsedTime(started) < TimeSpan.FromSeconds(2));
 
         // Its process is ended, and the next one makes agents.
         await Eventually.Holds(

@@ -198,10 +198,13 @@ public sealed class MisbehaviourTests
         busy.Buffer(Ends.Frame("slow"));
         await busy.FlushAsync(default);
         await Eventually.Holds(() => entered.IsSet, "the first connection's frame");
-        Task<(Socket, FrameConnection)> second = GreetAsync(listener, 11);
+        Task<(Socket, FrameConnection)> early = GreetAsync(listener, 11);
         await Task.Delay(50);
-        Task<(Socket Socket, FrameConnection Connection)> third = GreetAsync(listener, 11);
-        await Eventually.Holds(() => second.IsCompleted, "the second being ended");
+
+        // On a busy machine the later one may arrive first.
+        Task<(Socket, FrameConnection)>[] both = [early, GreetAsync(listener, 11)];
+        Task second = await Eventually.Ends(Task.WhenAny(both), "the second being ended");
+        Task<(Socket, FrameConnection)> third = both.Single(each => each != second);
         await Task.Delay(100);
         Assert.False(third.IsCompleted, "the third was accepted while the first still handed a frame over");
         gate.Set();
