@@ -17,6 +17,7 @@ public sealed class RealMetadataTests
         return new TheoryData<string>(names is [] ? ["none"] : names);
     }
 
+    [Tier(Tier.Full)]
     [Theory]
     [MemberData(nameof(Installed))]
     public async Task Its_description_is_understood(string name)
@@ -44,6 +45,15 @@ public sealed class RealMetadataTests
             }
         }
     }
+
+    [Theory]
+    [InlineData("fence_ipmilan")]
+    [InlineData("fence_scsi")]
+    [InlineData("fence_kdump")]
+    [InlineData("fence_virsh")]
+    [InlineData(AskManual)]
+    public Task So_is_that_of_one_agent_of_each_kind(string name) =>
+        Its_description_is_understood(File.Exists(Path.Combine(Folder, name)) ? name : "none");
 
     [Fact]
     public async Task Types_choices_defaults_older_names_and_secrets_of_fence_ipmilan_are_told()

@@ -3,7 +3,7 @@ using Cluster.Tests.RedfishSimulator;
 namespace Cluster.Fencing.Redfish.Tests;
 
 /// <summary>Clients that others wrote judge the simulator: what they can use is Redfish.</summary>
-[Tier(Tier.Default)]
+[Tier(Tier.Full)]
 public sealed class SecondOpinionTests : RedfishTest
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);

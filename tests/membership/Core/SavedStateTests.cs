@@ -31,14 +31,19 @@ public sealed class SavedStateTests
     ];
 
     [Tier(Tier.Default)]
-    [Fact]
-    public void A_restored_state_goes_on_like_the_one_that_was_saved()
+    [Theory]
+    [InlineData(25)]
+    public void A_restored_state_goes_on_like_the_one_that_was_saved(ulong seeds)
     {
-        for (ulong seed = 1; seed <= 150; seed++)
+        for (ulong seed = 1; seed <= seeds; seed++)
         {
             Assert.Null(FirstDifference(seed, saved => saved));
         }
     }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public void So_it_does_in_many_histories() => A_restored_state_goes_on_like_the_one_that_was_saved(150);
 
     [Theory]
     [MemberData(nameof(Parts))]

@@ -21,7 +21,6 @@ public sealed class HungDiskTests
     [Sample]
     [Theory]
     [InlineData(ConsensusEngine.BuiltIn)]
-    [InlineData(ConsensusEngine.DotNext)]
     public Task Hung_disks_of_the_followers_stop_commits(ConsensusEngine engine) => RunAsync(engine, async (cluster, hang) =>
     {
         TestNode leader = await cluster.LeaderAsync();
@@ -34,6 +33,11 @@ public sealed class HungDiskTests
         await EverywhereAsync(cluster, new LogStall(true, LogStallCause.FollowerDisk, nodes).Equals);
         Assert.Contains(leader.Log.Lines, line => line.Contains("commits have stopped", StringComparison.Ordinal));
     });
+
+    [Theory]
+    [InlineData(ConsensusEngine.DotNext)]
+    public Task So_they_do_on_the_other_engine(ConsensusEngine engine) =>
+        Hung_disks_of_the_followers_stop_commits(engine);
 
     /// <summary>The built-in engine commits without the leader's copy. DotNext needs it, so its leader steps down.</summary>
     [Theory]

@@ -17,9 +17,7 @@ public sealed class RestartTests
     [Sample]
     [Theory]
     [InlineData(ConsensusEngine.BuiltIn, 3, false)]
-    [InlineData(ConsensusEngine.DotNext, 3, false)]
     [InlineData(ConsensusEngine.BuiltIn, 2, true)]
-    [InlineData(ConsensusEngine.BuiltIn, 1, false)]
     public async Task The_leader_restarts_for_longer_than_a_lease_and_its_member_notices_no_change(
         ConsensusEngine engine, int size, bool twoNode)
     {
@@ -50,6 +48,12 @@ public sealed class RestartTests
         await member.Stay.LeaveAsync(CancellationToken.None);
         Assert.True(await node.StopAsync());
     }
+
+    [Theory]
+    [InlineData(ConsensusEngine.DotNext, 3, false)]
+    [InlineData(ConsensusEngine.BuiltIn, 1, false)]
+    public Task Nor_on_the_other_engine_or_alone(ConsensusEngine engine, int size, bool twoNode) =>
+        The_leader_restarts_for_longer_than_a_lease_and_its_member_notices_no_change(engine, size, twoNode);
 
     [Fact]
     public async Task What_happens_meanwhile_reaches_the_member_and_what_it_asks_meanwhile_is_answered()

@@ -11,10 +11,7 @@ public sealed class RolledBackFolderTests
     private const string Warning = "This node's data folder was rolled back";
 
     [Theory]
-    [InlineData(ConsensusEngine.BuiltIn, 3, 1)]
-    [InlineData(ConsensusEngine.BuiltIn, 2, 1)]
     [InlineData(ConsensusEngine.BuiltIn, 3, 2)]
-    [InlineData(ConsensusEngine.DotNext, 3, 1)]
     [InlineData(ConsensusEngine.DotNext, 3, 2)]
     public async Task They_catch_up_by_themselves_also_if_the_others_are_no_majority(ConsensusEngine engine, int size, int count)
     {
@@ -35,6 +32,14 @@ public sealed class RolledBackFolderTests
         await Task.WhenAll(victims.Select(victim => CaughtUpAsync(victim, index)));
         Assert.Equal(victims, cluster.Nodes.Where(node => HasLogged(node, Warning)));
     }
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(ConsensusEngine.BuiltIn, 3, 1)]
+    [InlineData(ConsensusEngine.BuiltIn, 2, 1)]
+    [InlineData(ConsensusEngine.DotNext, 3, 1)]
+    public Task So_does_a_single_one(ConsensusEngine engine, int size, int count) =>
+        They_catch_up_by_themselves_also_if_the_others_are_no_majority(engine, size, count);
 
     [Theory]
     [InlineData(ConsensusEngine.BuiltIn)]

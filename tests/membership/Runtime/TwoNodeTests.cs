@@ -10,7 +10,6 @@ public sealed class TwoNodeTests
 {
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
     public async Task The_survivor_has_the_other_switched_off_and_goes_on_and_the_other_comes_back(int survivor)
     {
         await using TestCluster cluster = Pair();
@@ -35,6 +34,12 @@ public sealed class TwoNodeTests
         Assert.Empty(dies.Driver.Orders);
         Assert.Single(lives.Driver.Orders);
     }
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(2)]
+    public Task So_it_does_with_the_second_turn(int survivor) =>
+        The_survivor_has_the_other_switched_off_and_goes_on_and_the_other_comes_back(survivor);
 
     [Fact]
     public async Task One_that_has_lost_its_data_folder_is_as_good_as_silent_and_is_let_in_once_the_other_goes_on_alone()

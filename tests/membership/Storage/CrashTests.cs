@@ -32,10 +32,11 @@ public sealed class CrashTests
     /// Power cuts, each of which keeps any subset of the unsynced sectors and names, many lives one after another (nats-server #7567:
     /// one machine's power cut must not cost what it acknowledged).
     /// </summary>
-    [Fact]
-    public void Power_cuts_at_random_moments_never_lose_what_was_synced_and_never_stop_a_start()
+    [Theory]
+    [InlineData(50)]
+    public void Power_cuts_at_random_moments_never_lose_what_was_synced_and_never_stop_a_start(ulong seeds)
     {
-        for (ulong seed = 0; seed < 150; seed++)
+        for (ulong seed = 0; seed < seeds; seed++)
         {
             var random = new SplitMix64(seed);
             var disk = new SimulatedDisk();
@@ -87,6 +88,11 @@ public sealed class CrashTests
             }
         }
     }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public void Nor_do_many_more_power_cuts() =>
+        Power_cuts_at_random_moments_never_lose_what_was_synced_and_never_stop_a_start(150);
 
     [Fact]
     public void Random_cuts_and_flipped_bits_give_a_prefix_with_everything_synced_or_a_refusal()

@@ -37,10 +37,11 @@ public sealed class SnapshotCrashTests
         Assert.True(crashes > 100, $"{crashes} steps only");
     }
 
-    [Fact]
-    public void Random_logs_with_snapshots_survive_power_cuts_life_after_life()
+    [Theory]
+    [InlineData(60)]
+    public void Random_logs_with_snapshots_survive_power_cuts_life_after_life(ulong seeds)
     {
-        for (ulong seed = 0; seed < 300; seed++)
+        for (ulong seed = 0; seed < seeds; seed++)
         {
             var random = new SplitMix64(seed);
             var disk = new SimulatedDisk();
@@ -72,6 +73,10 @@ public sealed class SnapshotCrashTests
             }
         }
     }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public void So_do_many_more_logs() => Random_logs_with_snapshots_survive_power_cuts_life_after_life(300);
 
     private static bool Live(SimulatedDisk disk, LogModel model, ref int synced)
     {

@@ -31,8 +31,8 @@ public sealed class RedialTests
         Assert.Equal(["before", "after"], receiver.Texts);
     }
 
+    [Tier(Tier.Full)]
     [Fact]
-    [Tier(Tier.Default)]
     public async Task An_idle_connection_outlasts_lost_keepalive_probes()
     {
         var receiver = new Receiver();

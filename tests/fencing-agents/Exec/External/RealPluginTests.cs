@@ -68,6 +68,7 @@ public sealed class RealPluginTests : IDisposable
         await Eventually.Holds(() => !bmc.Process.PowerIsOn, "the power to go off");
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task External_ipmi_with_a_wrong_password_fails_and_does_not_show_it()
     {

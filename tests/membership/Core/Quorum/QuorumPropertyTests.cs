@@ -3,9 +3,9 @@ namespace Cluster.Membership.Tests.Quorum;
 /// <summary>Random designs, each answered by the calculator and by a model that tries everything. A failing design is printed.</summary>
 [Tier(Tier.Default)]
 [CpuBound]
-public sealed class QuorumPropertyTests
+public class QuorumPropertyTests
 {
-    private const int Designs = 400;
+    protected virtual int Designs => 80;
 
     [Fact]
     public void The_sets_of_failures_that_are_survived_are_those_of_the_model() => ForEach(6, (design, simulator) =>
@@ -92,9 +92,10 @@ public sealed class QuorumPropertyTests
         return model.HasMajority || model.MayGoAlone;
     }
 
-    private static void ForEach(int most, Action<QuorumDesign, QuorumSimulator> check) => ForEach(most, (design, simulator, _) => check(design, simulator));
+    private void ForEach(int most, Action<QuorumDesign, QuorumSimulator> check) =>
+        ForEach(most, (design, simulator, _) => check(design, simulator));
 
-    private static void ForEach(int most, Action<QuorumDesign, QuorumSimulator, Random> check)
+    private void ForEach(int most, Action<QuorumDesign, QuorumSimulator, Random> check)
     {
         for (int seed = 1; seed <= Designs; seed++)
         {
@@ -149,4 +150,10 @@ public sealed class QuorumPropertyTests
         .Select(set => names.Where((_, at) => (set & (1 << at)) != 0).ToArray());
 
     private static string Text(IEnumerable<string> names) => string.Join(' ', names);
+}
+
+[Tier(Tier.Full)]
+public sealed class LongQuorumPropertyTests : QuorumPropertyTests
+{
+    protected override int Designs => 400;
 }
