@@ -29,19 +29,7 @@ public class CatchUpTests
     }
 
     [Fact]
-    public async Task Without_a_majority_only_the_caller_ends_the_waiting()
-    {
-        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
-        await cluster[2].KillAsync();
-        await cluster[3].KillAsync();
-        await Eventually.Holds(() => !cluster[1].Runtime.IsQuorate, "n1 to notice that it is alone");
-        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(300));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cluster[1].Runtime.CatchUpAsync(limit.Token));
-        Assert.True(cluster[1].Runtime.Status.LeaderSeenAt > MonotonicTime.DistantPast);
-    }
-
-    [Fact]
-    public async Task How_long_a_node_has_had_a_quorum_is_counted_anew_when_it_had_none()
+    public async Task Without_a_majority_only_the_caller_ends_the_waiting_and_the_next_quorum_is_counted_anew()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         NodeRuntime survivor = cluster[1].Runtime;
@@ -49,6 +37,9 @@ public class CatchUpTests
         await cluster[2].KillAsync();
         await cluster[3].KillAsync();
         await Eventually.Holds(() => survivor.Status.QuorateSince == MonotonicTime.DistantFuture, "n1 to have no quorum");
+        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(300));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => survivor.CatchUpAsync(limit.Token));
+        Assert.True(survivor.Status.LeaderSeenAt > MonotonicTime.DistantPast);
 
         MonotonicTime alone = BootTime.Now;
         await cluster[2].StartAsync();

@@ -37,6 +37,7 @@ public class FailoverTests
             };
         }
 
+        Incarnation before = victim.Runtime.Status.Incarnation;
         await victim.KillAsync();
 
         TestNode witness = survivors[0];
@@ -55,23 +56,12 @@ public class FailoverTests
         int fenced = events.FindIndex(each => each.NodeFenced?.Evidence == Evidence.ObservedOff);
         int again = events.FindIndex(each => each.GroupStart?.Generation == start.Generation.Value);
         Assert.True(started >= 0 && started < fenced && fenced < again, $"attempt {started}, fenced {fenced}, start {again}");
-    }
-
-    [Fact]
-    public async Task A_fenced_node_comes_back_as_a_new_incarnation()
-    {
-        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
-        TestNode victim = cluster[3];
-        Incarnation before = victim.Runtime.Status.Incarnation;
-        await victim.KillAsync();
-        await cluster[1].WaitForEventAsync(each => each.NodeFenced?.Node == 3, "fenced");
 
         await victim.StartAsync();
         await victim.WaitUntilUpAsync();
-
-        Assert.True(victim.Runtime.Status.Incarnation.Value > before.Value);
-        await cluster[1].WaitForEventAsync(
-            each => each.NodeUp?.Incarnation == victim.Runtime.Status.Incarnation.Value, "the new life");
+        Incarnation after = victim.Runtime.Status.Incarnation;
+        Assert.True(after.Value > before.Value);
+        await witness.WaitForEventAsync(each => each.NodeUp?.Incarnation == after.Value, "the new life");
     }
 
     [Fact]
