@@ -6,7 +6,8 @@ using Cluster.Tests.Support;
 namespace Cluster.Tests.DevCluster;
 
 /// <summary>
-/// A cluster of separate processes on loopback. Each node is a process group behind the power switch of a BMC of its own; disposing kills all of it.
+/// The cluster of real processes that the demo, tests and benchmarks share. Each node is a simulated machine (<c>machine.sh</c>)
+/// behind the power switch of a BMC of its own; disposing kills all of it.
 /// </summary>
 public sealed class LocalCluster : IAsyncDisposable
 {

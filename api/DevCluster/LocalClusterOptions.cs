@@ -20,6 +20,9 @@ public sealed record LocalClusterOptions
     /// <summary>A lock server on each node.</summary>
     public bool WithLockd { get; init; } = true;
 
+    /// <summary>A supervisor of services on each node, restarted unless the file <c>run/supervisor-held</c> exists.</summary>
+    public bool WithSupervisor { get; init; }
+
     /// <summary>A workload on each node that takes locks and increments shared counters.</summary>
     public bool WithWorkload { get; init; }
 

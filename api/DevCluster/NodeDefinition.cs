@@ -37,6 +37,16 @@ public sealed record NodeDefinition(
     /// <summary>The system GUID of its machine.</summary>
     public Guid SystemGuid => new($"6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0{Id:x4}");
 
+    /// <summary>The words before a command that make it a process of this machine, which hangs and dies with it.</summary>
+    public IReadOnlyList<string> Launcher => [Path.Combine(Folder, "machine"), "run"];
+
     /// <summary>The power switch.</summary>
     public PowerSwitch Power => new(Folder);
+
+    /// <summary>The command line of its lockd, for a caller that starts and stops that itself.</summary>
+    public string[] Lockd(params string[] options) =>
+    [
+        ProgramPaths.Lockd, "--membership-socket", MembersSocket, "--client-socket", LockdSocket,
+        "--listen", $"{Hosts[0]}:{LockdPort}", .. options,
+    ];
 }

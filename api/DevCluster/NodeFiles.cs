@@ -1,5 +1,4 @@
 using System.Text;
-using Cluster.Tests.Support;
 using Cluster.Transport.Security;
 
 namespace Cluster.Tests.DevCluster;
@@ -7,9 +6,6 @@ namespace Cluster.Tests.DevCluster;
 /// <summary>Writes what a node needs to boot: configuration, secrets, boot script, power switch.</summary>
 internal static class NodeFiles
 {
-    private const UnixFileMode Executable =
-        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-
     private const int CertificateDays = 365;
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -36,9 +32,14 @@ internal static class NodeFiles
 
         Directory.CreateDirectory(Path.Combine(node.Folder, "run"));
         Directory.CreateDirectory(Path.Combine(node.Folder, "secrets"));
-        ExecutableFile.Write(Path.Combine(node.Folder, "power-switch"), PowerSwitchScript(), Executable);
-        string boot = options.Machines?.Prepare(node) ?? BootScript(node, options, sharedFolder);
-        ExecutableFile.Write(Path.Combine(node.Folder, "boot"), boot, Executable);
+        if (options.Machines is { } guests)
+        {
+            node.Power.Install(guests.Prepare(node));
+        }
+        else
+        {
+            node.Power.InstallMachine(BootScript(node, options, sharedFolder), node.NamespacePath);
+        }
     }
 
     /// <summary>Written once the BMCs' ports are known.</summary>
@@ -137,27 +138,11 @@ internal static class NodeFiles
 
     private static string AuthorityFolder(LocalClusterOptions options) => Path.Combine(options.Folder, "pki");
 
-    private static string PowerSwitchScript()
-    {
-        using StreamReader script = new(typeof(NodeFiles).Assembly.GetManifestResourceStream("power-switch.sh")!);
-        return script.ReadToEnd();
-    }
-
     private static string BootScript(NodeDefinition node, LocalClusterOptions options, string sharedFolder)
     {
         StringBuilder script = new();
         script.AppendLine("#!/bin/bash");
         script.AppendLine("# Boots this node: setsid made this shell the leader of the node's process group.");
-        script.AppendLine("if [ -z \"${CLUSTER_BOOT_ID:-}\" ]; then");
-        script.AppendLine("  # Every power-on is a boot of its own, although all nodes share one kernel.");
-        script.AppendLine("  export CLUSTER_BOOT_ID=$(</proc/sys/kernel/random/uuid)");
-        if (node.NamespacePath is not null)
-        {
-            script.AppendLine("  # The test or BMC that switched it on is in another namespace. The process and its group stay the same.");
-            script.AppendLine($"  exec nsenter --net='{node.NamespacePath}' -- \"$0\"");
-        }
-
-        script.AppendLine("fi");
         script.AppendLine("echo $$ > pgid.new && mv pgid.new pgid");
         script.AppendLine("export DOTNET_gcServer=0 DOTNET_TieredPGO=0");
         script.AppendLine("# Ends with the node, or starts again what has ended (a lock manager ends when its node's incarnation does).");
@@ -170,6 +155,23 @@ internal static class NodeFiles
                 $"keep lockd.log {lockd} --membership-socket \"$PWD/run/members.sock\" --client-socket run/lockd.sock "
                 + (node.Hosts.Count > 1 ? "--networks all " : "")
                 + $"--listen {node.Hosts[0]}:{node.LockdPort} --space {LocalCluster.UserSpaceSpace} &");
+        }
+
+        if (options.WithSupervisor)
+        {
+            script.AppendLine($"""
+                while true; do
+                  if [ ! -e run/supervisor-held ]; then
+                    HA_RSCTMP=$PWD/run HA_VARRUN=$PWD/run '{ProgramPaths.Clusterctl}' service supervise \
+                      --endpoint "unix:$PWD/run/api.sock" --membership-socket "$PWD/run/members.sock" \
+                      --state-directory "$PWD/run/services" &
+                    echo $! >run/supervisor.pid
+                    wait $!
+                    echo "the supervisor has exited with $? at $(date -u +%T.%3N)"
+                  fi
+                  sleep 0.2
+                done >>supervisor.log 2>&1 &
+                """);
         }
 
         if (options.WithWorkload)

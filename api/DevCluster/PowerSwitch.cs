@@ -6,8 +6,8 @@ using Cluster.Tests.Support;
 namespace Cluster.Tests.DevCluster;
 
 /// <summary>
-/// The power switch of one node. The node is a process group; off is SIGKILL to all of it, on starts its boot script anew. The BMC calls the same
-/// script, so that what it reports is read off the processes themselves.
+/// The power switch of one node. Off is SIGKILL to its process group and to all <see cref="Processes"/>, and on starts its boot
+/// script anew. The BMC calls the same script, so that what it reports is read off the processes themselves.
 /// </summary>
 public sealed class PowerSwitch(string nodeFolder)
 {
@@ -22,6 +22,25 @@ public sealed class PowerSwitch(string nodeFolder)
 
     /// <summary>Whether any process of the node lives.</summary>
     public bool IsOn => Run("get", "power").Contains("power:1", StringComparison.Ordinal);
+
+    /// <summary>What the processes of the last boot have in common: see <c>machine.sh</c>. A guest has none.</summary>
+    private string? Mark => TryRead(Path.Combine(nodeFolder, "mark"))?.Trim();
+
+    /// <summary>Makes the folder a machine on this kernel, which is off.</summary>
+    /// <param name="boot">The script that it boots, which writes its process id to the file <c>pgid</c>.</param>
+    /// <param name="namespacePath">Its network namespace, with which it also gets its own <c>/run</c>; null for none.</param>
+    public void InstallMachine(string boot, string? namespacePath)
+    {
+        Install(boot);
+        InstallScript("machine");
+        if (namespacePath is not null)
+        {
+            File.WriteAllText(Path.Combine(nodeFolder, "namespace"), namespacePath);
+        }
+    }
+
+    /// <summary>All processes of such a machine, with detached ones, clients and zombies.</summary>
+    public IEnumerable<int> Processes() => MarkedWith(Mark);
 
     /// <summary>Starts the node's processes; does nothing when it is on.</summary>
     public void On() => Run("set", "power", "1");
@@ -77,10 +96,68 @@ public sealed class PowerSwitch(string nodeFolder)
     /// <summary>Lets a hung machine go on.</summary>
     public void Resume() => Signal(Libc.SIGCONT);
 
-    /// <summary>Asks every process of the node to end in good order; does nothing when none is left.</summary>
-    public void Shutdown() => Signal(Libc.SIGTERM, mayBeOff: true);
+    /// <summary>Asks the node's process group to end in good order; does nothing when none is left.</summary>
+    public void Shutdown() => SignalGroup(Libc.SIGTERM, mayBeOff: true);
+
+    /// <summary>Writes the switch and the script that it starts.</summary>
+    internal void Install(string boot)
+    {
+        InstallScript("power-switch");
+        ExecutableFile.Write(Path.Combine(nodeFolder, "boot"), boot);
+    }
 
     internal void Signal(int signal, bool mayBeOff = false)
+    {
+        string? mark = Mark;
+        SignalGroup(signal, mayBeOff);
+
+        // Until no new process is found: one may have forked before the signal reached it.
+        HashSet<int> seen = [];
+        bool again;
+        do
+        {
+            again = false;
+            foreach (int process in MarkedWith(mark).Where(seen.Add))
+            {
+                _ = Libc.kill(process, signal);
+                again = signal != Libc.SIGCONT;
+            }
+        }
+        while (again);
+    }
+
+    private static IEnumerable<int> MarkedWith(string? mark)
+    {
+        string line = $"{"Max file locks",-25} {mark} ";
+        foreach (string folder in string.IsNullOrEmpty(mark) ? [] : Directory.GetDirectories("/proc"))
+        {
+            if (int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out int process)
+                && TryRead($"{folder}/limits")?.Contains(line, StringComparison.Ordinal) == true)
+            {
+                yield return process;
+            }
+        }
+    }
+
+    private static string? TryRead(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllText(path) : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private void InstallScript(string name)
+    {
+        using StreamReader script = new(typeof(PowerSwitch).Assembly.GetManifestResourceStream($"{name}.sh")!);
+        ExecutableFile.Write(Path.Combine(nodeFolder, name), script.ReadToEnd());
+    }
+
+    private void SignalGroup(int signal, bool mayBeOff)
     {
         if (Libc.kill(-Group, signal) != 0 && !(mayBeOff && Marshal.GetLastPInvokeError() == Libc.ESRCH))
         {

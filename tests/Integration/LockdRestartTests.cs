@@ -68,9 +68,7 @@ public sealed class LockdRestartTests
 
     private async Task<Service> StartAsync(NodeDefinition node)
     {
-        Service lockd = new(
-            ProgramPaths.Lockd, node.Folder, "--membership-socket", node.MembersSocket, "--client-socket", node.LockdSocket,
-            "--listen", $"{node.Hosts[0]}:{node.LockdPort}", "--space", Space, "--replay-window", "120");
+        Service lockd = Service.On(node, node.Lockd("--space", Space, "--replay-window", "120"));
         _started.Add(lockd);
         await lockd.ReadyAsync();
         return lockd;

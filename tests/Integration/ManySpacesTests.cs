@@ -17,9 +17,7 @@ public sealed class ManySpacesTests
         await using RunningCluster cluster = await RunningCluster.StartAsync(each => each with { WithFenceDevices = false });
         NodeDefinition node = cluster.Nodes[0];
         await cluster.UntilAsync("feature level 12", [node], seen => seen.FeatureLevel >= 12);
-        await using Service lockd = new(
-            ProgramPaths.Lockd, node.Folder, "--membership-socket", node.MembersSocket, "--client-socket", node.LockdSocket,
-            "--listen", $"{node.Hosts[0]}:{node.LockdPort}");
+        await using Service lockd = Service.On(node, node.Lockd());
         await lockd.ReadyAsync();
         FencingToken first = await UseAsync("first");
 

@@ -37,11 +37,6 @@ public sealed class MemoryLockTests
         });
     }
 
-    private static Service StartLockd(NodeDefinition node, params string[] wrapper) => new(
-        "env",
-        node.Folder,
-        [
-            .. wrapper, ProgramPaths.Lockd, "--membership-socket", node.MembersSocket, "--client-socket", node.LockdSocket,
-            "--listen", $"{node.Hosts[0]}:{node.LockdPort}", "--space", LocalCluster.UserSpaceSpace,
-        ]);
+    private static Service StartLockd(NodeDefinition node, params string[] wrapper) =>
+        Service.On(node, [.. wrapper, .. node.Lockd("--space", LocalCluster.UserSpaceSpace)]);
 }

@@ -108,9 +108,8 @@ public sealed class UnfencedRestartTests : IAsyncDisposable
 
     private async Task<Service> StartAsync(NodeDefinition node)
     {
-        Service lockd = new(
-            ProgramPaths.Lockd, node.Folder, "--membership-socket", node.MembersSocket, "--client-socket", node.LockdSocket,
-            "--listen", $"{node.Hosts[0]}:{node.LockdPort}", "--replay-window", "120");
+        // Not on the machine, so that a stopped lockd keeps its connections open through a power-off.
+        Service lockd = new("env", node.Folder, node.Lockd("--replay-window", "120"));
         _lockds.Add(lockd);
         await lockd.ReadyAsync();
         return lockd;

@@ -58,7 +58,7 @@ public sealed class GrpcPageTests
         Task<(HeldLock Held, MonotonicTime At)> granted = GrantedAsync(rival);
         if (failure == "clusterd hangs")
         {
-            cluster.Nodes[0].Power.Hang(); // lockd is not in the node's process group, so it survives the fence and answers on.
+            cluster.Nodes[0].Power.Hang(); // lockd is no process of the machine, so it survives the fence and answers on.
         }
         else
         {

@@ -35,9 +35,7 @@ internal sealed partial class Workplace : IDisposable
         return place;
     }
 
-    public static string LockdCommand(NodeDefinition node) =>
-        $"'{RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd")}' --client-socket '{node.LockdSocket}' "
-        + $"--membership-socket '{node.MembersSocket}' --listen 127.0.0.1:{node.LockdPort}";
+    public static string LockdCommand(NodeDefinition node) => $"'{string.Join("' '", node.Lockd())}'";
 
     /// <summary>The one code block of a page that contains this text, with the test's own paths and address.</summary>
     public string Example(string page, string text, string memberSocket = "members.sock") => Block()

@@ -56,13 +56,7 @@ internal sealed class ServiceCluster : IAsyncDisposable
     {
         NamespacedCluster network = await NamespacedCluster.StartAsync(Client, output.WriteLine, change: options =>
         {
-            LocalClusterOptions own = options with
-            {
-                NodeCount = NodeCount,
-                Tolerance = s_tolerance,
-                DaemonCommand = _ =>
-                    $"bash '{ServiceHost.Script("daemon.sh")}' '{ProgramPaths.Clusterctl}' '{ProgramPaths.Clusterd}'",
-            };
+            LocalClusterOptions own = options with { NodeCount = NodeCount, Tolerance = s_tolerance, WithSupervisor = true };
             return change?.Invoke(own) ?? own;
         });
         ServiceCluster cluster = new(network, output);

@@ -30,10 +30,9 @@ internal sealed class ServiceHost(NodeDefinition node, NetworkNamespace inside)
     /// <summary>The path of a script beside this file.</summary>
     public static string Script(string name) => Path.Combine(RepositoryLayout.Root, "tests", "Integration", "Services", name);
 
-    /// <summary>From now on a power-off takes the address, the actions and the files in <c>volatile</c> with it.</summary>
+    /// <summary>From now on a power-off takes the address with it.</summary>
     public void ConnectPower() => ExecutableFile.Write(
-        Path.Combine(node.Folder, "power-lost"),
-        $"#!/bin/sh\nexec bash '{Script("power-lost.sh")}' '{node.Folder}' '{inside.Name}' {Prefix}\n");
+        Path.Combine(node.Folder, "power-lost"), $"#!/bin/sh\nip -n '{inside.Name}' address del {Prefix} dev c0 2>/dev/null\n");
 
     /// <summary>Begins a fault of <c>resource.sh</c>, such as <c>stop-fails</c>. A power-off ends it.</summary>
     public void Begin(string fault) => File.WriteAllText(Volatile(fault), "");
@@ -41,11 +40,7 @@ internal sealed class ServiceHost(NodeDefinition node, NetworkNamespace inside)
     public void End(string fault) => File.Delete(Volatile(fault));
 
     /// <summary>Freezes all processes. The kernel goes on, so the address still answers.</summary>
-    public void Hang()
-    {
-        node.Power.Hang();
-        SystemCommand.Run("sh", ["-c", $"kill -STOP {string.Join(' ', inside.Processes())} || true"]);
-    }
+    public void Hang() => node.Power.Hang();
 
     /// <summary>Signals the supervisor. No other is started before <see cref="StartSupervisor"/>.</summary>
     public void EndSupervisor(string signal)
@@ -56,7 +51,7 @@ internal sealed class ServiceHost(NodeDefinition node, NetworkNamespace inside)
 
     public void StartSupervisor() => End(SupervisorHeld);
 
-    private string Volatile(string name) => Path.Combine(node.Folder, "volatile", name);
+    private string Volatile(string name) => Path.Combine(node.Folder, "run", name);
 
     private string TailOf(string file, int lines) => $"--- {Name}: {file}\n{string.Join('\n', LinesOf(file).TakeLast(lines))}";
 

@@ -88,12 +88,7 @@ internal sealed class BareMachines : IAsyncDisposable
         ExecutableFile.Write(Path.Combine(_folder, "bin/systemctl"), MachineScripts.Systemctl);
         for (int node = 1; node <= _network.Nodes; node++)
         {
-            string root = RootOf(node);
-            File.WriteAllText(Path.Combine(root, "namespace"), _network.Node(node).Path);
-            ExecutableFile.Write(
-                Path.Combine(root, "power-switch"),
-                File.ReadAllText(Path.Combine(RepositoryLayout.Root, "api", "DevCluster", "power-switch.sh")));
-            ExecutableFile.Write(Path.Combine(root, "boot"), MachineScripts.Boot(ProgramPath));
+            Power(node).InstallMachine(MachineScripts.Boot(ProgramPath), _network.Node(node).Path);
             var options = new IpmiSimOptions
             {
                 Address = NamespaceNetwork.BmcAddress(node),

@@ -50,10 +50,8 @@ internal static class MachineScripts
     /// <summary>Starts the enabled services, and each again until it exits with 0 or is stopped.</summary>
     public static string Boot(string programPath) => $$"""
         #!/bin/bash
-        if [ -z "${CLUSTER_BOOT_ID:-}" ]; then
-          export CLUSTER_BOOT_ID=$(</proc/sys/kernel/random/uuid) PATH='{{programPath}}'
-          exec nsenter --net="$(<namespace)" -- "$0"
-        fi
+        export PATH='{{programPath}}'
+        mkdir -m 750 run/cluster
         rm -f ./*.wanted ./*.pid
         for unit in clusterd lockd cluster-services; do [ -e $unit.enabled ] && touch $unit.wanted; done
         echo $$ > pgid.new && mv pgid.new pgid

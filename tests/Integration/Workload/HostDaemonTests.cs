@@ -119,7 +119,6 @@ public sealed class HostDaemonTests : IAsyncDisposable
             WithLockd = false,
             WithWorkload = false,
             WithIdentities = true,
-            DaemonCommand = node => $"sh -c 'echo $CLUSTER_BOOT_ID >boot-id; exec \"$@\"' - {options.DaemonCommand(node)}",
             MoreConfiguration = $"""
                 kubernetes:
                   server: https://{_relay.EndPoint}

@@ -4,12 +4,12 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Namespaces.LockdChaos;
 
-/// <summary>A child of the test in a node's network namespace. Its output is appended to a log.</summary>
+/// <summary>A child of the test on a node's machine. Its output is appended to a log.</summary>
 internal sealed class NodeProcess(NodeDefinition node, string log, params string[] command) : IDisposable
 {
     // Each step is an exec, so the program keeps the process id.
     private readonly Process _process = Process.Start(
-        "bash", ["-c", "exec \"$@\" >>\"$0\" 2>&1 </dev/null", log, "nsenter", $"--net={node.NamespacePath}", "--", .. command]);
+        "bash", ["-c", "exec \"$@\" >>\"$0\" 2>&1 </dev/null", log, .. node.Launcher, .. command]);
 
     public bool HasExited => _process.HasExited;
 

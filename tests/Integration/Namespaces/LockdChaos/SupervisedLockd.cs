@@ -53,10 +53,7 @@ internal sealed class SupervisedLockd : IAsyncDisposable
     private NodeProcess Start()
     {
         NodeProcess process = new(
-            Node, Log, RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd"),
-            "--membership-socket", Node.MembersSocket, "--client-socket", Node.LockdSocket,
-            "--listen", $"{Node.Hosts[0]}:{Node.LockdPort}", "--networks", "all",
-            "--space", LocalCluster.UserSpaceSpace, "--evidence", "ObservedOff");
+            Node, Log, Node.Lockd("--networks", "all", "--space", LocalCluster.UserSpaceSpace, "--evidence", "ObservedOff"));
         _started.Add(process);
         return process;
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
@@ -33,12 +34,17 @@ internal sealed class Service : IAsyncDisposable
     }
 
     /// <summary>The program and the end of its output, for the message of a failure.</summary>
-    public string Tail => $"\n--- {_process.StartInfo.FileName}\n{string.Join('\n', _lines.TakeLast(20))}";
+    public string Tail =>
+        $"\n--- {_process.StartInfo.FileName} in {_process.StartInfo.WorkingDirectory}\n{string.Join('\n', _lines.TakeLast(20))}";
 
     public int ProcessId => _process.Id;
 
     /// <summary>How often it has printed <c>ready</c>.</summary>
     public int Starts => _lines.Count(line => line == "ready");
+
+    /// <summary>Starts a command as a process of a node's machine.</summary>
+    public static Service On(NodeDefinition node, params string[] command) =>
+        new("env", node.Folder, [.. node.Launcher, .. command]);
 
     public void AssertRunning()
     {

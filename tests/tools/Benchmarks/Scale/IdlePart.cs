@@ -33,7 +33,8 @@ internal static class IdlePart
         await (others?.RequireAsync(api, s_arrival) ?? Task.CompletedTask);
         await Task.Delay(quick ? s_settle / 10 : s_settle);
         ClusterDocument document = await api.AskAsync(cluster.Nodes[0]);
-        int[] processes = [.. cluster.Nodes.Select(node => NodeProcess.Find(node) ?? throw new InvalidOperationException($"the daemon of {node.Name} does not run"))];
+        int[] processes = [.. cluster.Nodes.Select(node => node.Power.FindProgram("clusterd")
+            ?? throw new InvalidOperationException($"the daemon of {node.Name} does not run"))];
 
         long began = Stopwatch.GetTimestamp();
         ThreadUsage[] before = [.. processes.Select(ThreadUsage.Read)];

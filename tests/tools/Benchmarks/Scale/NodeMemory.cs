@@ -19,7 +19,7 @@ internal static class NodeMemory
     {
         try
         {
-            return NodeProcess.Find(node) is { } process ? Kilobytes($"/proc/{process}/smaps_rollup", field) / 1024.0 : 0;
+            return node.Power.FindProgram("clusterd") is { } process ? Kilobytes($"/proc/{process}/smaps_rollup", field) / 1024.0 : 0;
         }
         catch (IOException)
         {

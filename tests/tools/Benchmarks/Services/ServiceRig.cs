@@ -84,18 +84,7 @@ internal abstract class ServiceRig(CancellationToken cancellation) : NamespaceRi
             return;
         }
 
-        // The kernel of a hung machine answers nothing either. Agents and Pacemaker's daemons have process groups of their own.
+        // The kernel of a hung machine answers nothing either.
         Network.Cut(cuts => cuts.WithIsolated(node, Network.Nodes, networks: 1));
-        foreach (int process in Network.Node(node).Processes().Where(each => each != Environment.ProcessId))
-        {
-            try
-            {
-                NativeMethods.Freeze(process);
-            }
-            catch (IOException)
-            {
-                // It has ended meanwhile.
-            }
-        }
     }
 }

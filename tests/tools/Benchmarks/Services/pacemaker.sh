@@ -21,8 +21,6 @@ private() {
 
 case "$1" in
   boot)
-    # Pacemaker's daemons leave the process group that the power switch kills, but they die with the first process of their
-    # PID namespace.
     echo $$ >"$folder/unshare.pid"
     exec unshare --mount --uts --ipc --pid --fork --mount-proc -- bash "$0" init "$folder" ;;
   init)

@@ -3,7 +3,7 @@ using Cluster.Tests.Support.Network;
 
 namespace Cluster.Benchmarks.Disturbance;
 
-/// <summary>Network namespaces with fixed ARP entries for each other, and a folder, for the lifetime of one cluster.</summary>
+/// <summary>Network namespaces and a folder for the lifetime of one cluster.</summary>
 internal abstract class NamespaceRig : IAsyncDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);

@@ -50,7 +50,7 @@ internal static class FanOutPart
             await TellAsync(client, WarmUpRounds, s_warmUpPause, limit.Token);
             await Task.Delay(s_settle, limit.Token);
 
-            int daemon = NodeProcess.Find(node) ?? throw new InvalidOperationException("the daemon does not run");
+            int daemon = node.Power.FindProgram("clusterd") ?? throw new InvalidOperationException("the daemon does not run");
             FanOutPasses passes = await FanOutPasses.ReadAsync(api, node);
             double daemonSeconds = ThreadUsage.Read(daemon).Seconds;
             double readerSeconds = readers.Sum(reader => reader.Seconds);

@@ -50,7 +50,7 @@ internal sealed class DaemonRig(int size, string folder, bool hasBmcs) : ScaleRi
     public override int? ProcessOf(int node) =>
         _processes.GetValueOrDefault(node) is { } known && Directory.Exists($"/proc/{known}")
             ? known
-            : _processes[node] = NodeProcess.Find(this[node]);
+            : _processes[node] = this[node].Power.FindProgram("clusterd");
 
     /// <summary>Adds a node's BMC as a fence device, as an operator would.</summary>
     public Task AddDeviceAsync(int node)
