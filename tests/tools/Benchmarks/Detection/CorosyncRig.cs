@@ -1,30 +1,13 @@
 using System.Diagnostics;
 using Cluster.Tests.Support;
-using Cluster.Tests.Support.Network;
 
 namespace Cluster.Benchmarks.Detection;
 
 /// <summary>Three corosync daemons. The "leader" is the ring's representative, the lowest number.</summary>
-internal sealed class CorosyncRig : IDetectionRig
+internal sealed class CorosyncRig(string setting, string totem, CancellationToken cancellation)
+    : DetectionRig("corosync", setting, cancellation)
 {
-    private const int Nodes = 3;
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(90);
-
-    private readonly NamespaceNetwork _network;
-    private readonly string _folder;
-    private readonly CorosyncNode[] _nodes;
-
-    private CorosyncRig(string setting, string totem, string folder)
-    {
-        Setting = setting;
-        _folder = folder;
-        _network = NamespaceNetwork.Create(Nodes);
-        _nodes = [.. Enumerable.Range(1, Nodes).Select(id => new CorosyncNode(id, Path.Combine(folder, $"c{id}"), _network, totem, Nodes))];
-    }
-
-    public string System => "corosync";
-
-    public string Setting { get; }
+    private readonly List<CorosyncNode> _nodes = [];
 
     /// <summary>The version that is installed; null when none is.</summary>
     public static async Task<string?> VersionAsync()
@@ -38,46 +21,34 @@ internal sealed class CorosyncRig : IDetectionRig
         return result.Output.Split('\'') is [_, { } version, ..] ? version : "of an unknown version";
     }
 
-    public static async Task<IDetectionRig> StartAsync(string setting, string totem, string folder, CancellationToken cancellation)
+    public override Task StartAsync()
     {
-        CorosyncRig rig = new(setting, totem, folder);
-        try
-        {
-            foreach (CorosyncNode node in rig._nodes)
-            {
-                node.Start();
-            }
-
-            await rig.SettledAsync(cancellation);
-            return rig;
-        }
-        catch
-        {
-            await rig.DisposeAsync();
-            throw;
-        }
+        _nodes.AddRange(
+            Enumerable.Range(1, Nodes).Select(id => new CorosyncNode(id, Path.Combine(Folder, $"c{id}"), Network, totem, Nodes)));
+        _nodes.ForEach(node => node.Start());
+        return SettledAsync();
     }
 
-    public async Task<double[]> KillAsync(bool leader, CancellationToken cancellation)
+    public override async Task<double[]> KillAsync(bool leader)
     {
         CorosyncNode victim = leader ? _nodes[0] : _nodes[^1];
-        await SettledAsync(cancellation);
-        await Task.Delay(Random.Shared.Next(500, 1500), cancellation);
+        await SettledAsync();
+        await Task.Delay(Random.Shared.Next(500, 1500), Cancellation);
         long killed = Stopwatch.GetTimestamp();
         victim.Kill();
         CorosyncNode[] survivors = [.. _nodes.Where(node => node != victim)];
-        await UntilAsync("every survivor reported that a node is missing", () => survivors.All(node => node.HeardMissing(killed) is not null), cancellation);
+        await UntilAsync("every survivor to miss a node", () => survivors.All(node => node.HeardMissing(killed) is not null));
         double[] ms = [.. survivors.Select(node => Stopwatch.GetElapsedTime(killed, node.HeardMissing(killed)!.Value).TotalMilliseconds)];
         victim.Start();
-        await SettledAsync(cancellation);
+        await SettledAsync();
         return ms;
     }
 
-    public async Task<FalseDownRow> WatchAsync(string load, TimeSpan duration, CancellationToken cancellation)
+    public override async Task<FalseDownRow> WatchAsync(string load, TimeSpan duration)
     {
-        await SettledAsync(cancellation);
+        await SettledAsync();
         long began = Stopwatch.GetTimestamp();
-        await Task.Delay(duration, cancellation);
+        await Task.Delay(duration, Cancellation);
         (int Changes, int Short)[] told = [.. _nodes.Select(node => node.Since(began))];
         Dictionary<string, double> noticed = new()
         {
@@ -87,47 +58,20 @@ internal sealed class CorosyncRig : IDetectionRig
         return new FalseDownRow(System, Setting, load, duration.TotalMinutes, told.Max(each => each.Short), told.Max(each => each.Changes), noticed);
     }
 
-    public ValueTask DisposeAsync()
+    protected override Task EndAsync()
     {
-        foreach (CorosyncNode node in _nodes)
-        {
-            node.Dispose();
-        }
-
-        _network.Dispose();
-        Directory.Delete(_folder, recursive: true);
-        return ValueTask.CompletedTask;
+        _nodes.ForEach(node => node.Dispose());
+        return Task.CompletedTask;
     }
 
     /// <summary>Every daemon serves, has a listener, and counts all.</summary>
-    private async Task SettledAsync(CancellationToken cancellation)
+    private async Task SettledAsync()
     {
-        long started = Stopwatch.GetTimestamp();
         foreach (CorosyncNode node in _nodes.Where(node => node.Members == 0))
         {
-            while (!await node.ListenAsync(cancellation))
-            {
-                if (Stopwatch.GetElapsedTime(started) > s_limit)
-                {
-                    throw new TimeoutException($"corosync on node {node.Id} did not serve within {s_limit.TotalSeconds} s");
-                }
-            }
+            await UntilAsync(async () => await node.ListenAsync(Cancellation) ? null : $"corosync on node {node.Id} to serve");
         }
 
-        await UntilAsync("corosync counts all nodes", () => _nodes.All(node => node.Members == Nodes), cancellation);
-    }
-
-    private static async Task UntilAsync(string what, Func<bool> holds, CancellationToken cancellation)
-    {
-        long started = Stopwatch.GetTimestamp();
-        while (!holds())
-        {
-            if (Stopwatch.GetElapsedTime(started) > s_limit)
-            {
-                throw new TimeoutException($"waited {s_limit.TotalSeconds} s in vain until {what}");
-            }
-
-            await Task.Delay(10, cancellation);
-        }
+        await UntilAsync("corosync to count all nodes", () => _nodes.All(node => node.Members == Nodes));
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using Cluster.Benchmarks.Consensus;
 using Cluster.Tests.Support.Network;
@@ -41,9 +40,9 @@ internal static class DetectionBenchmark
             report.Corosync = options.Has("corosync") ? await CorosyncRig.VersionAsync() : null;
             report.Method.AddRange(Method(report.Corosync));
             Console.Write(DetectionText.Head(report));
-            foreach (Func<string, Task<IDetectionRig>> start in Rigs(options, report.Corosync is not null, stop.Token))
+            foreach (Func<DetectionRig> create in Rigs(options, report.Corosync is not null, stop.Token))
             {
-                await MeasureAsync(start, folder, options, report, stop.Token);
+                await MeasureAsync(create, options, report);
             }
 
             DetectionTargets.Judge(report);
@@ -65,25 +64,23 @@ internal static class DetectionBenchmark
         }
     }
 
-    private static IEnumerable<Func<string, Task<IDetectionRig>>> Rigs(DetectionOptions options, bool withCorosync, CancellationToken cancellation)
+    private static IEnumerable<Func<DetectionRig>> Rigs(DetectionOptions options, bool withCorosync, CancellationToken cancellation)
     {
         foreach (string profile in options.Has("cluster") ? s_profiles : [])
         {
-            yield return folder => ClusterRig.StartAsync(profile, folder, cancellation);
+            yield return () => new ClusterRig(profile, cancellation);
         }
 
         foreach ((string name, string totem) in withCorosync ? s_corosync : [])
         {
-            yield return folder => CorosyncRig.StartAsync(name, totem, folder, cancellation);
+            yield return () => new CorosyncRig(name, totem, cancellation);
         }
     }
 
-    private static async Task MeasureAsync(
-        Func<string, Task<IDetectionRig>> start, string folder, DetectionOptions options, DetectionReport report, CancellationToken cancellation)
+    private static async Task MeasureAsync(Func<DetectionRig> create, DetectionOptions options, DetectionReport report)
     {
-        string own = Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"rig{report.Detection.Count + report.FalseDowns.Count}"));
-        Directory.CreateDirectory(own);
-        await using IDetectionRig rig = await start(own);
+        await using DetectionRig rig = create();
+        await rig.StartAsync();
         foreach (string load in new[] { Idle, Full }.Where(options.Has))
         {
             using BusyCores? busy = load == Full ? new BusyCores() : null;
@@ -93,7 +90,7 @@ internal static class DetectionBenchmark
                 List<double> first = [];
                 for (int i = 0; i < options.Repetitions; i++)
                 {
-                    double[] ms = await rig.KillAsync(leader, cancellation);
+                    double[] ms = await rig.KillAsync(leader);
                     last.Add(Math.Round(ms.Max(), 1));
                     first.Add(Math.Round(ms.Min(), 1));
                 }
@@ -107,7 +104,7 @@ internal static class DetectionBenchmark
         {
             // Under load: an idle machine shows nothing. A quick run has no load.
             using BusyCores? busy = options.Has(Full) ? new BusyCores() : null;
-            report.FalseDowns.Add(await rig.WatchAsync(busy is null ? Idle : Full, TimeSpan.FromMinutes(options.Minutes), cancellation));
+            report.FalseDowns.Add(await rig.WatchAsync(busy is null ? Idle : Full, TimeSpan.FromMinutes(options.Minutes)));
             Console.Write(DetectionText.Row(report.FalseDowns[^1]));
         }
     }

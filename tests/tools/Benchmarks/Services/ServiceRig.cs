@@ -5,7 +5,8 @@ using Cluster.Tests.DevCluster;
 namespace Cluster.Benchmarks.Services;
 
 /// <summary>Three nodes of either system, for one failover. Only the daemons differ: machines, BMCs and faults do not.</summary>
-internal abstract class ServiceRig(CancellationToken cancellation) : NamespaceRig(AddressProbe.Witness, cancellation)
+internal abstract class ServiceRig(CancellationToken cancellation)
+    : NamespaceRig(AddressProbe.Witness, withFixedArp: true, cancellation)
 {
     public const int Nodes = 3;
     public const string Address = "10.80.0.200";

@@ -6,13 +6,14 @@ namespace Cluster.Benchmarks.Disturbance;
 /// <summary>Network namespaces and a folder for the lifetime of one cluster.</summary>
 internal abstract class NamespaceRig : IAsyncDisposable
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);
-
-    protected NamespaceRig(int namespaces, CancellationToken cancellation)
+    protected NamespaceRig(int namespaces, bool withFixedArp, CancellationToken cancellation)
     {
         Cancellation = cancellation;
         Network = NamespaceNetwork.Create(namespaces);
-        Network.PinNeighbours();
+        if (withFixedArp)
+        {
+            Network.PinNeighbours();
+        }
     }
 
     public CancellationToken Cancellation { get; }
@@ -24,9 +25,11 @@ internal abstract class NamespaceRig : IAsyncDisposable
     /// <summary>Leaves the logs until a later run removes them as <see cref="NamespaceLeftovers"/>.</summary>
     public bool KeepsFolder { get; set; }
 
+    protected virtual TimeSpan Limit => TimeSpan.FromMinutes(1);
+
     public Task WaitAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(Math.Max(seconds, 0)), Cancellation);
 
-    /// <exception cref="TimeoutException">The condition did not hold within a minute.</exception>
+    /// <exception cref="TimeoutException">The condition did not hold within the <see cref="Limit"/>.</exception>
     public Task UntilAsync(string what, Func<bool> holds) => UntilAsync(() => Task.FromResult(holds() ? null : what));
 
     public async ValueTask DisposeAsync()
@@ -54,10 +57,10 @@ internal abstract class NamespaceRig : IAsyncDisposable
         long started = Stopwatch.GetTimestamp();
         while (await missing() is { } what)
         {
-            if (Stopwatch.GetElapsedTime(started) > s_limit)
+            if (Stopwatch.GetElapsedTime(started) > Limit)
             {
                 KeepsFolder = true;
-                throw new TimeoutException($"timed out after {s_limit.TotalSeconds} s waiting for {what}; logs are in {Folder}");
+                throw new TimeoutException($"timed out after {Limit.TotalSeconds} s waiting for {what}; logs are in {Folder}");
             }
 
             await WaitAsync(0.1);

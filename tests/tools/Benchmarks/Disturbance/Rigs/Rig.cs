@@ -7,7 +7,7 @@ namespace Cluster.Benchmarks.Disturbance;
 internal abstract class Rig : NamespaceRig
 {
     protected Rig(Layout layout, CancellationToken cancellation)
-        : base(layout.Nodes, cancellation)
+        : base(layout.Nodes, withFixedArp: true, cancellation)
     {
         Layout = layout;
         Names = layout.WithNames ? new NameServers(Network, Folder) : null;
