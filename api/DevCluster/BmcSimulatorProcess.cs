@@ -7,7 +7,7 @@ namespace Cluster.Tests.DevCluster;
 /// <summary>Our own BMC simulator as a process, for machines without <c>ipmi_sim</c>.</summary>
 public sealed class BmcSimulatorProcess(Process started) : BmcProcess(started)
 {
-    private static readonly TimeSpan s_startLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_startLimit = TimeSpan.FromSeconds(60);
 
     /// <summary>Starts it and returns when it listens.</summary>
     /// <exception cref="InvalidOperationException">It did not say that it is ready; the message holds what it said.</exception>

@@ -16,7 +16,7 @@ case $1 in
     echo $((16#1${id:24})) >mark.new && mv mark.new mark
     ulimit -S -x "$(<mark)" || echo "RLIMIT_LOCKS has a hard limit, so a power-off ends only the process group" >&2
     mkdir -p run
-    find run -ignore_readdir_race -mindepth 1 -delete
+    rm -rf run/* run/.[!.]*
     export CLUSTER_BOOT_ID=$id
     [ -f namespace ] || exec ./boot
     exec nsenter --net="$(<namespace)" -- unshare --mount -- "$0" mount ;;

@@ -14,7 +14,7 @@ public sealed partial class AlertingTests
     public async Task A_node_that_dies_is_told_to_whoever_is_on_call_and_so_is_its_return()
     {
         Assert.SkipUnless(AlertStack.Installed, AlertStack.Missing);
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { OnDown = "off" });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(options => options with { OnDown = "off" });
         await using AlertStack alerts = AlertStack.Start(cluster.Nodes.Select(node => node.ApiPort));
         await Eventually.Holds(alerts.SeesAllAsync, "Prometheus to see all nodes", alerts.Log);
         NodeDefinition victim = cluster.Nodes[2];

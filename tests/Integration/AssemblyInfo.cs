@@ -1,4 +1,3 @@
-// Each test starts whole clusters; one at a time on a small machine.
+// Each test starts whole clusters; one at a time in a process. The runner starts a process for each class.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]
-[assembly: Trait("Machine", "Exclusive")]
 [assembly: Tier(Tier.Default)]

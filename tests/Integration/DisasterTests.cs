@@ -21,7 +21,7 @@ public class DisasterTests
     public async Task A_survivor_goes_on_alone_gives_nothing_away_unproven_and_nobody_of_before_gets_in_its_way(string engine)
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
-        await using RunningCluster cluster = await RunningCluster.StartAsync(
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
             options => options with { NodeCount = 5, FounderCount = 3, WithLockd = true, WithFenceDevices = false, Engine = engine });
         (NodeDefinition survivor, NodeDefinition[] lost) = (cluster.Nodes[0], [cluster.Nodes[1], cluster.Nodes[2]]);
         await cluster.UntilAsync("the cluster's settings are there", [survivor], seen => seen.Quorum.SettingsVersion > 0);

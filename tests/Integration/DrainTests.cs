@@ -13,7 +13,8 @@ public class DrainTests
     [Fact]
     public async Task A_node_whose_lockd_serves_a_holder_is_drained_and_leaves_and_nobody_fences_it()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { WithLockd = true });
+        await using RunningCluster cluster = await RunningCluster.StartAsync(
+            options => options with { WithLockd = true, Timing = RunningCluster.LongLeases });
         (NodeDefinition leaves, NodeDefinition stays) = (cluster.Nodes[2], cluster.Nodes[0]);
         await cluster.UntilAsync(
             "the lock servers are there", [stays], seen => seen.Quorum.SettingsVersion > 0 && seen.Groups.Any(group => group is { State: GroupState.Ready, Members.Count: 3 }));

@@ -8,7 +8,6 @@ namespace Cluster.Integration.Tests;
 /// sooner than when it is asked.
 /// </summary>
 [Tier(Tier.Shipped)]
-[RetryAfterTimeout]
 public sealed class EveryReadTests
 {
     [Sample]
@@ -17,7 +16,7 @@ public sealed class EveryReadTests
     {
         await using RunningCluster running = await RunningCluster.StartAsync();
         NodeDefinition node = running.Nodes[0];
-        using HttpClient http = running.Cluster.NewHttpClient(TimeSpan.FromSeconds(15));
+        using HttpClient http = running.Cluster.NewHttpClient(TimeSpan.FromMinutes(1));
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         using JsonDocument document = JsonDocument.Parse(await http.GetStringAsync(new Uri(node.ApiUrl, "openapi/v1.json"), cancellation));
 

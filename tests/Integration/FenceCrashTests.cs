@@ -28,7 +28,7 @@ public class FenceCrashTests(ITestOutputHelper output)
         Random random = new(seed);
 
         // More nodes are fenced here in a short time than the governor lets pass by itself.
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(options => options with
         {
             Engine = engine,
             NodeCount = 5,

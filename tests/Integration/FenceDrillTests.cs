@@ -30,7 +30,7 @@ public class FenceDrillTests
     [Fact]
     public async Task Exchanged_BMCs_without_identities_fail_the_drill_and_the_cluster_keeps_its_quorum()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
             options => options with { BmcTrouble = BmcTrouble.Swapped });
         await ReadyAsync(cluster, members: 0);
         (NodeDefinition asked, NodeDefinition other, NodeDefinition target) =

@@ -14,7 +14,8 @@ public class FencingTroubleTests
     [InlineData(BmcTrouble.StaysOn, "still-on")]
     public async Task A_bmc_that_fails_never_counts_as_success_and_the_group_says_what_it_waits_for(BmcTrouble trouble, string failure)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { BmcTrouble = trouble, AttemptDeadline = "3s" });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
+            options => options with { BmcTrouble = trouble, AttemptDeadline = "3s" });
         List<MembershipClient> clients = [];
         try
         {

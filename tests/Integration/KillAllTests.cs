@@ -15,7 +15,7 @@ public class KillAllTests
     [InlineData(1, Engines.DotNext)]
     public async Task No_event_is_lost_or_changed_when_all_nodes_are_killed_at_a_random_moment(int seed, string engine)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Engine = engine });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(options => options with { Engine = engine });
         Random random = new(seed);
         List<string> told = [];
         for (int round = 0; round < 2; round++)

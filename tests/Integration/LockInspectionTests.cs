@@ -8,7 +8,6 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests;
 
 /// <summary>What an operator sees of the locks of real lock managers.</summary>
-[RetryAfterTimeout]
 public class LockInspectionTests
 {
     [Fact]

@@ -71,7 +71,7 @@ public class LoneNodeTests
 
     private static async Task<RunningCluster> StartAsync()
     {
-        RunningCluster cluster = await RunningCluster.StartAsync(
+        RunningCluster cluster = await RunningCluster.StartStrictAsync(
             options => options with { NodeCount = 2, BmcTrouble = BmcTrouble.Unreachable, AttemptDeadline = "1s", MoreConfiguration = TwoNodes });
         await cluster.UntilAsync("two-node mode is in force", cluster.Nodes, seen => seen.Quorum is { SettingsVersion: > 0, Quorate: true, Policy.TwoNode: true });
         return cluster;

@@ -16,7 +16,8 @@ public class NodeLifeTests
     [InlineData(Engines.DotNext)]
     public async Task A_voter_whose_data_folder_is_lost_is_replaced_gets_everything_by_snapshot_and_votes(string engine)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Engine = engine, OnDown = "off", MoreConfiguration = "log: { snapshotAfterEntries: 100 }\n" });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
+            each => each with { Engine = engine, OnDown = "off", MoreConfiguration = "log: { snapshotAfterEntries: 100 }\n" });
         NodeDefinition lost = cluster.Nodes[2];
         NodeDefinition[] others = [cluster.Nodes[0], cluster.Nodes[1]];
         ulong life = (await cluster.AllUpAsync()).Nodes[2].Incarnation;
@@ -48,7 +49,8 @@ public class NodeLifeTests
     [InlineData(Engines.DotNext)]
     public async Task A_voter_that_is_started_with_an_empty_data_folder_comes_back_as_a_new_incarnation_and_votes_again(string engine)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Engine = engine, OnDown = "off" });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
+            options => options with { Engine = engine, OnDown = "off" });
         NodeDefinition lost = cluster.Nodes[2];
         NodeDefinition[] others = [cluster.Nodes[0], cluster.Nodes[1]];
         ulong life = (await cluster.UntilAsync("the cluster has settings", others, seen => seen.Quorum.SettingsVersion > 0)).Nodes[2].Incarnation;
@@ -71,7 +73,7 @@ public class NodeLifeTests
     [Fact]
     public async Task The_only_founder_of_a_cluster_that_has_grown_begins_no_other_when_its_data_folder_is_lost()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { OnDown = "off" });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(options => options with { OnDown = "off" });
         Parallel.ForEach(cluster.Nodes, node => node.Power.Off());
         foreach (NodeDefinition node in cluster.Nodes)
         {
@@ -108,7 +110,8 @@ public class NodeLifeTests
     [Fact]
     public async Task After_the_whole_cluster_was_down_it_waits_for_all_until_an_operator_says_to_go_on()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { OnDown = "off", MoreConfiguration = "quorum: { waitForAll: true }\n" });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
+            options => options with { OnDown = "off", MoreConfiguration = "quorum: { waitForAll: true }\n" });
         NodeDefinition[] started = [cluster.Nodes[0], cluster.Nodes[1]];
         await cluster.UntilAsync("the cluster's settings are there", started, seen => seen.Quorum is { SettingsVersion: > 0, Policy.WaitForAll: true });
         Parallel.ForEach(cluster.Nodes, node => node.Power.Off());
@@ -137,7 +140,7 @@ public class NodeLifeTests
     [Fact]
     public async Task The_node_of_a_member_that_never_acknowledges_is_fenced_where_its_group_says_so()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync();
         GroupJoinOptions options = new("locks", "none") { AcknowledgeWithin = TimeSpan.FromSeconds(2), LateMember = LateMember.Fence };
         NodeDefinition victim = cluster.Nodes[2];
         await cluster.UntilAsync("the cluster's settings are there", cluster.Nodes, seen => seen.Quorum.SettingsVersion > 0);

@@ -10,7 +10,8 @@ public class RedfishFencingTests
     [Fact]
     public async Task A_node_that_hangs_is_observed_off_and_comes_back_as_a_new_incarnation()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { BmcProtocol = BmcProtocol.Redfish });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
+            options => options with { BmcProtocol = BmcProtocol.Redfish });
         ClusterDocument before = await cluster.AllUpAsync();
         NodeDefinition victim = cluster.Nodes[2];
         NodeDefinition[] survivors = [cluster.Nodes[0], cluster.Nodes[1]];
@@ -33,7 +34,7 @@ public class RedfishFencingTests
     [InlineData(BmcTrouble.StaysOn, "still-on")]
     public async Task A_service_that_fails_never_counts_as_success(BmcTrouble trouble, string failure)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
             options => options with { BmcProtocol = BmcProtocol.Redfish, BmcTrouble = trouble, AttemptDeadline = "3s" });
         NodeDefinition victim = cluster.Nodes[2];
         NodeDefinition[] survivors = [cluster.Nodes[0], cluster.Nodes[1]];

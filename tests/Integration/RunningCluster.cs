@@ -9,6 +9,9 @@ namespace Cluster.Integration.Tests;
 /// <summary>A cluster of real processes for one test, and what a test asks of it.</summary>
 internal sealed class RunningCluster : IAsyncDisposable
 {
+    /// <summary>A timing for tests that expect a valid lease at some instant: it outlasts a busy machine's stalls.</summary>
+    public const string LongLeases = "{ profile: lan, lease: 4s, electionTimeoutMin: 1s, electionTimeoutMax: 2s }";
+
     private static readonly TimeSpan s_limit = 2 * Eventually.Deadline;
     private readonly HttpClient _http;
 
@@ -22,9 +25,12 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public IReadOnlyList<NodeDefinition> Nodes => Cluster.Nodes;
 
-    /// <summary>What tests start from. Most are about what follows a verdict, and need not wait for a tolerance.</summary>
-    public static LocalClusterOptions OptionsIn(string folder) =>
-        new() { Folder = folder, WithLockd = false, Tolerance = TimeSpan.Zero };
+    /// <summary>What tests start from: the product's timing and tolerance.</summary>
+    public static LocalClusterOptions OptionsIn(string folder) => new() { Folder = folder, WithLockd = false };
+
+    /// <summary>Without a tolerance, a lapsed lease is a verdict. Only for tests that have the machine to themselves.</summary>
+    public static Task<RunningCluster> StartStrictAsync(Func<LocalClusterOptions, LocalClusterOptions>? change = null) =>
+        StartAsync(options => (change?.Invoke(options) ?? options) with { Tolerance = TimeSpan.Zero });
 
     public static async Task<RunningCluster> StartAsync(Func<LocalClusterOptions, LocalClusterOptions>? change = null)
     {

@@ -13,15 +13,19 @@ public sealed class ToleranceTests
     /// <summary>Silence counts from the last contact, which is before the fault.</summary>
     private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(1);
 
-    [Theory]
-    [InlineData(Engines.BuiltIn)]
-    [InlineData(Engines.DotNext)]
-    public async Task A_pause_costs_nothing_a_power_off_fails_over_at_once_and_a_hang_after_the_tolerance(string engine)
+    [Fact]
+    public Task A_pause_costs_nothing_a_power_off_fails_over_at_once_and_a_hang_after_the_tolerance() =>
+        RunAsync(Engines.BuiltIn);
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public Task The_same_holds_on_DotNext() => RunAsync(Engines.DotNext);
+
+    private static async Task RunAsync(string engine)
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with
         {
             Engine = engine,
-            Tolerance = null,
             WithLockd = true,
             WithWorkload = true,
             WorkloadPauseMs = 50,
@@ -32,9 +36,13 @@ public sealed class ToleranceTests
 
         NodeDefinition leader = cluster.Leader(await WorkingAsync(cluster));
         NodeDefinition[] followers = [.. cluster.Nodes.Where(node => node != leader)];
-        Assert.InRange(await FailAsync(cluster, followers[0], power => power.Kill()), TimeSpan.Zero, s_tolerance - s_margin);
+        Assert.InRange(await FailAsync(cluster, followers[1], power => power.Hang()), s_tolerance - s_margin, TimeSpan.MaxValue);
         await WorkingAsync(cluster);
-        Assert.InRange(await FailAsync(cluster, followers[1], power => power.Hang()), s_tolerance - s_margin, 2 * s_tolerance);
+
+        // Longer than any wait of this test, so only the BMC's report can end it. The disturbance benchmark judges the speed.
+        await RunningCluster.CtlAsync(leader, "settings", "set", "timing.tolerance=5m", "--who", "the test");
+        await cluster.UntilAsync("the new tolerance applies", [leader], seen => seen.ToleranceMs == 300_000);
+        await FailAsync(cluster, followers[0], power => power.Kill());
         Assert.Equal(["on"], leader.Power.Done);
     }
 

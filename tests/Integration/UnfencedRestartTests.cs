@@ -24,7 +24,8 @@ public sealed class UnfencedRestartTests : IAsyncDisposable
     [Fact]
     public async Task What_was_granted_before_a_restart_is_granted_after_it_and_the_down_nodes_locks_are_not()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(each => each with { WithFenceDevices = false });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(
+            each => each with { WithFenceDevices = false });
         (NodeDefinition n1, NodeDefinition n2, NodeDefinition n3) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
         await cluster.UntilAsync("feature level 12", [n1], seen => seen.FeatureLevel >= 12);
         Service[] lockds = await Task.WhenAll(cluster.Nodes.Select(StartAsync));

@@ -106,7 +106,6 @@ public sealed class WayOutTests
             NodeCount = nodes,
             MoreConfiguration = quorum,
             BmcTrouble = trouble,
-            Tolerance = TimeSpan.FromSeconds(5),
         });
         try
         {

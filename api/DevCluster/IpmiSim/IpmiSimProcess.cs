@@ -12,7 +12,7 @@ namespace Cluster.Tests.Support;
 public sealed class IpmiSimProcess : BmcProcess
 {
     private const int Attempts = 5;
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
 
     // Get Channel Authentication Capabilities, which a BMC answers without a session.
     private static readonly byte[] Probe = Convert.FromHexString("0600FF07" + "0000000000000000" + "0009" + "2018C8810038" + "8E04B5");

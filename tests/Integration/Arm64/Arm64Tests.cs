@@ -43,7 +43,7 @@ public sealed class Arm64Tests
     public async Task An_arm64_node_joins_two_amd64_ones_fences_one_and_takes_over_its_lock()
     {
         string emulated = Path.Combine(Packages, "emulated");
-        await using RunningCluster running = await RunningCluster.StartAsync(options => options with
+        await using RunningCluster running = await RunningCluster.StartStrictAsync(options => options with
         {
             Timing = Timing,
             OnDown = "off",

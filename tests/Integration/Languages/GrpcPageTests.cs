@@ -36,6 +36,7 @@ public sealed class GrpcPageTests
         Assert.True(TokenIn(python) > TokenIn(grpcurl), $"{grpcurl}\n{python}");
     }
 
+    [Exclusive]
     [Theory]
     [InlineData("lockd is killed")]
     [InlineData("lockd and clusterd are killed")]
@@ -43,7 +44,7 @@ public sealed class GrpcPageTests
     public async Task A_client_off_the_node_has_stopped_before_its_lock_passes_on(string failure)
     {
         // Its leases are the longest, so a lock that passes on early is far from a near miss.
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Timing = "wan" });
+        await using RunningCluster cluster = await RunningCluster.StartStrictAsync(options => options with { Timing = "wan" });
         using Workplace place = await Workplace.CreateAsync("grpc_python_plugin");
         await place.RunAsync(place.Example(Page, "--grpc_out") + place.Example(Page, "pki init"));
         string spaces = $"--space default {place.Example(Page, "--per-space").Trim()}";

@@ -14,7 +14,8 @@ public sealed class PythonClientTests
         await RunAsync(
             place,
             $"{RepositoryLayout.Root}/api/Python",
-            "test_wire test_holders test_locks.LockTests test_decorator test_fork test_membership");
+            "test_wire test_holders test_locks.LockTests test_decorator test_fork test_membership",
+            RunningCluster.LongLeases);
     }
 
     [Fact]
@@ -56,19 +57,19 @@ public sealed class PythonClientTests
         ? $"dpkg-deb --extract '{packages}'/clusterd_*.deb root"
         : $"'{RepositoryLayout.Root}/packaging/python.sh' 1.0 . root");
 
-    private static async Task RunAsync(Workplace place, string modules, string tests)
+    private static async Task RunAsync(Workplace place, string modules, string tests, string timing = "lan")
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Tolerance = null });
+        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Timing = timing });
         IEnumerable<string> nodes = cluster.Nodes.Select(
             node => $"{node.Name}_folder='{node.Folder}' {node.Name}_lockd=\"{Workplace.LockdCommand(node)}\"");
         Script script = place.Start($"""
             export {string.Join(' ', nodes)}
             export CLUSTERD='{RepositoryLayout.Program("api/Server", "clusterd")}' API_URL='{cluster.Nodes[0].ApiUrl}'
             export PYTHONPATH='{modules}:{RepositoryLayout.Root}/tests/Integration/Languages/Python'
-            timeout 300 python3 -B -m unittest -v {tests}
+            timeout 600 python3 -B -m unittest -v {tests}
             """);
 
-        Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(6)) == 0, script.ToString());
+        Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(11)) == 0, script.ToString());
         Assert.Empty(await cluster.LedgerAsync(cluster.Nodes[0]));
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Tests.Support;
 using Cluster.Tests.Support.Network;
 
 namespace Cluster.Integration.Tests.Namespaces;
@@ -38,9 +39,10 @@ public class HarnessTests
                     {
                         if (from != to)
                         {
-                            int arrived = await ArriveAsync(network, from, to, each);
+                            int expected = cuts.Passes(from, to, each) ? 1 : 0;
+                            int arrived = await ArriveAsync(network, from, to, each, expected);
                             Assert.True(
-                                arrived == (cuts.Passes(from, to, each) ? 1 : 0),
+                                arrived == expected,
                                 $"cuts {Array.IndexOf(all, cuts)}: {arrived} packets of node {from} reached node {to} on network {each}");
                         }
                     }
@@ -57,8 +59,8 @@ public class HarnessTests
         network.Apply(LinkCuts.None.WithLoss(1, 0, 50));
 
         // All or none of 40 pass once in 5 * 10^11 runs.
-        Assert.InRange(await ArriveAsync(network, 1, 2, 0, Packets), 1, Packets - 1);
-        Assert.Equal(Packets, await ArriveAsync(network, 2, 1, 0, Packets));
+        Assert.InRange(await ArriveAsync(network, 1, 2, 0, awaited: 1, Packets), 1, Packets - 1);
+        Assert.Equal(Packets, await ArriveAsync(network, 2, 1, 0, awaited: Packets, Packets));
     }
 
     [Fact]
@@ -66,13 +68,13 @@ public class HarnessTests
     {
         Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
         using NetworkNamespace own = NetworkNamespace.Create("living");
-        string dead = own.Name.Replace($"-{Environment.ProcessId}-", "-1-", StringComparison.Ordinal);
-        File.Copy("/dev/null", Path.Combine(Path.GetDirectoryName(own.Path)!, dead));
+        string dead = own.Path.Replace($"-{Environment.ProcessId}-", "-1-", StringComparison.Ordinal);
+        File.WriteAllText(dead, "");
         string folder = NamespaceLeftovers.MakeFolder();
 
-        IReadOnlyList<string> removed = NamespaceLeftovers.Remove();
+        NamespaceLeftovers.Remove();
 
-        Assert.Contains(dead, removed);
+        Assert.False(File.Exists(dead));
         Assert.True(File.Exists(own.Path));
         Assert.True(Directory.Exists(folder));
         Directory.Delete(folder);
@@ -88,7 +90,7 @@ public class HarnessTests
         Assert.False(LinkCuts.None.WithKernelDrop(1, output: false).ReachesMajority(1, 3, networks: 2));
     }
 
-    private static async Task<int> ArriveAsync(NamespaceNetwork network, int from, int to, int on, int packets = 1)
+    private static async Task<int> ArriveAsync(NamespaceNetwork network, int from, int to, int on, int awaited, int packets = 1)
     {
         IPEndPoint target = new(IPAddress.Parse(NamespaceNetwork.Address(to, on)), Port);
         using UdpClient receiver = network.Node(to).Enter(() => new UdpClient(target));
@@ -114,7 +116,8 @@ public class HarnessTests
         while (true)
         {
             Task<UdpReceiveResult> next = receiver.ReceiveAsync(TestContext.Current.CancellationToken).AsTask();
-            if (!next.IsCompleted && await Task.WhenAny(next, Task.Delay(100, TestContext.Current.CancellationToken)) != next)
+            TimeSpan patience = arrived < awaited ? Eventually.Deadline : TimeSpan.FromMilliseconds(100);
+            if (!next.IsCompleted && await Task.WhenAny(next, Task.Delay(patience)) != next)
             {
                 await local.SendAsync(new byte[] { mark, 2 }, target, TestContext.Current.CancellationToken);
             }

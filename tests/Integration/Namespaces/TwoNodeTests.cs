@@ -112,6 +112,8 @@ public class TwoNodeTests(ITestOutputHelper output)
             Assert.SkipWhen((check.Output + check.Error).Contains("quorum: is not known", StringComparison.Ordinal), "this build knows no two-node mode");
         }
 
-        return await NamespacedCluster.StartAsync(2, output.WriteLine, cuts, change: options => options with { MoreConfiguration = Settings });
+        return await NamespacedCluster.StartAsync(
+            2, output.WriteLine, cuts,
+            change: options => options with { MoreConfiguration = Settings, Tolerance = TimeSpan.Zero });
     }
 }

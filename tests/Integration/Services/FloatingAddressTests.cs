@@ -44,7 +44,7 @@ public sealed class FloatingAddressTests(ITestOutputHelper output)
         Assert.SkipUnless(File.Exists(Agent), "not installed: resource-agents");
         using TemporaryFolder folder = new();
         string services = await ImportAsync(folder);
-        await using ServiceCluster cluster = await ServiceCluster.StartAsync(output);
+        await using ServiceCluster cluster = await ServiceCluster.StartAsync(output, each => each with { Tolerance = null });
         (ServiceHost n2, ServiceHost n3) = (cluster.N2, cluster.N3);
 
         await cluster.OrderAsync("service", "apply", "-f", services, "--wait");

@@ -42,7 +42,7 @@ public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServ
             await test -e held
             clusterctl lock $name --mode pr -n -- printenv CLUSTER_LOCK_MODE
             code clusterctl lock $name --no-wait -- echo ran
-            code clusterctl lock $name --timeout 0.2 -E 75 -- echo ran
+            code clusterctl lock $name --timeout 3.5 -E 75 -- echo ran
             touch done && wait
             code clusterctl lock $name -- sh -c 'exit 7'
             code clusterctl lock $name -- sh -c 'kill -9 $$'

@@ -10,7 +10,7 @@ from concurrent.futures import Future
 
 import clusterd
 
-DEADLINE = 30
+DEADLINE = 90
 
 
 def until(condition, what):

@@ -27,8 +27,7 @@ public sealed class ContainmentChaosTests(ITestOutputHelper output)
     [Fact]
     public async Task A_paused_holder_restarts_of_lockd_and_the_loss_of_a_network_delay_no_unrelated_lock()
     {
-        await using NamespacedCluster cluster = await NamespacedCluster.StartAsync(
-            Size, Log, networks: Networks, change: options => options with { Tolerance = null });
+        await using NamespacedCluster cluster = await NamespacedCluster.StartAsync(Size, Log, networks: Networks);
         LockdRig rig = new(cluster);
         await rig.RunAsync(output, () => RunAsync(cluster, rig));
     }

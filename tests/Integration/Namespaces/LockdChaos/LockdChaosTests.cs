@@ -23,6 +23,8 @@ public sealed class LockdChaosTests(ITestOutputHelper output)
     {
         await using NamespacedCluster cluster = await NamespacedCluster.StartAsync(Size, Log, change: options => options with
         {
+            Tolerance = TimeSpan.Zero,
+
             // About the slowest timing that this acknowledgement deadline allows.
             Timing = "{ profile: wan, heartbeatInterval: 100ms, electionTimeoutMin: 1200ms, electionTimeoutMax: 1600ms, "
                 + "lease: 3s, stallThreshold: 500ms }",

@@ -70,8 +70,7 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
             api: { listen: "127.0.0.1:{{_ports[1]}}", socket: ./api.sock, anonymous: admin }
             members: { socket: ./members.sock{{RestartGrace}} }
             log: { segmentKib: 64, snapshotAfterEntries: 100 }
-            # A lease that outlasts the stalls of a busy machine.
-            timing: { profile: lan, lease: 4s, electionTimeoutMin: 1s, electionTimeoutMax: 2s }
+            timing: {{RunningCluster.LongLeases}}
             {{more}}
             """);
 

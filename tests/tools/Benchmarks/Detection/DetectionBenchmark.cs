@@ -64,7 +64,8 @@ internal static class DetectionBenchmark
         }
     }
 
-    private static IEnumerable<Func<DetectionRig>> Rigs(DetectionOptions options, bool withCorosync, CancellationToken cancellation)
+    private static IEnumerable<Func<DetectionRig>> Rigs(
+        DetectionOptions options, bool withCorosync, CancellationToken cancellation)
     {
         foreach (string profile in options.Has("cluster") ? s_profiles : [])
         {

@@ -19,7 +19,9 @@ internal static class NodeMemory
     {
         try
         {
-            return node.Power.FindProgram("clusterd") is { } process ? Kilobytes($"/proc/{process}/smaps_rollup", field) / 1024.0 : 0;
+            return node.Power.FindProgram("clusterd") is { } process
+                ? Kilobytes($"/proc/{process}/smaps_rollup", field) / 1024.0
+                : 0;
         }
         catch (IOException)
         {

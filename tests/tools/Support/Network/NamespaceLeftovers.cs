@@ -3,36 +3,28 @@ namespace Cluster.Tests.Support.Network;
 /// <summary>What test runs that died left behind: namespaces, what runs in them, and their folders.</summary>
 public static class NamespaceLeftovers
 {
-    private static readonly Lock s_gate = new();
-
     /// <summary>Makes a folder that goes the same way when this process dies without removing it.</summary>
     public static string MakeFolder() => Directory.CreateTempSubdirectory($"{NetworkNamespace.Prefix}-{OwnerProcess.Own}-").FullName;
 
     /// <summary>Removes all of it. What living processes hold is not touched.</summary>
-    /// <returns>The names of what was removed.</returns>
-    public static IReadOnlyList<string> Remove()
+    public static void Remove()
     {
-        List<string> removed = [];
-        lock (s_gate)
-        {
-            removed.AddRange(Entries(NetworkNamespace.Folder).Where(path => TryRemove(path, each => NetworkNamespace.Remove(Path.GetFileName(each)))));
-            removed.AddRange(Entries(Path.GetTempPath()).Where(path => TryRemove(path, each => Directory.Delete(each, recursive: true))));
-        }
-
-        return [.. removed.Select(path => Path.GetFileName(path))];
+        RemoveIn(NetworkNamespace.Folder, path => NetworkNamespace.Remove(Path.GetFileName(path)));
+        RemoveIn(Path.GetTempPath(), path => Directory.Delete(path, recursive: true));
     }
 
-    /// <summary>Another test process may look for leftovers at the same time: what that one removed is gone all the same.</summary>
-    private static bool TryRemove(string path, Action<string> remove)
+    private static void RemoveIn(string folder, Action<string> remove)
     {
-        try
+        foreach (string path in Entries(folder))
         {
-            remove(path);
-            return true;
-        }
-        catch (Exception e) when (e is InvalidOperationException or IOException && !Path.Exists(path))
-        {
-            return false;
+            try
+            {
+                remove(path);
+            }
+            catch (Exception e) when (e is InvalidOperationException or IOException)
+            {
+                // Another test process is removing it too. What stays is found again by the next call.
+            }
         }
     }
 
