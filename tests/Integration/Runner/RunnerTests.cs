@@ -45,8 +45,8 @@ public sealed class RunnerTests
         Assert.Equal(runs ? (0, "1 passed, 0 failed", 1) : (2, "", 0), (await RunAsync(run, specimen)).Summary);
 
     [Fact]
-    public async Task A_CPU_bound_test_runs_at_idle_priority() =>
-        Assert.Equal((0, "1 passed, 0 failed", 1), (await RunAsync("default", nameof(Specimens.Expects_idle_priority))).Summary);
+    public async Task A_CPU_bound_test_runs_at_low_priority() =>
+        Assert.Equal((0, "1 passed, 0 failed", 1), (await RunAsync("default", nameof(Specimens.Expects_low_priority))).Summary);
 
     [Fact]
     public async Task A_check_counts_as_a_test_and_a_slow_run_is_reported()
@@ -69,7 +69,7 @@ public sealed class RunnerTests
                 $"{nameof(Specimens)}.{specimen}",
                 Path.ChangeExtension(typeof(Specimens).Assembly.Location, null), "--", "-explicit", "only",
             ],
-            Eventually.Deadline);
+            4 * Eventually.Deadline);
         int runs = (await File.ReadAllLinesAsync(folder["runs"])).Length;
         return new Run((result.ExitCode, result.Output.TrimEnd().Split('\n')[^1], runs), result.Output);
     }

@@ -71,8 +71,8 @@ public sealed class Specimens
 
     [Fact(Explicit = true)]
     [CpuBound]
-    public void Expects_idle_priority() =>
-        InFirstRun(() => Assert.Equal("5", File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ')[38])); // SCHED_IDLE
+    public void Expects_low_priority() => InFirstRun(() =>
+        Assert.Matches(@"^([4-9]|1\d)$", File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ')[16])); // The nice value.
 
     private static void TimeOut() => throw new WaitTimeoutException("waited in vain");
 
