@@ -58,7 +58,8 @@ internal sealed class SuperviseCommand(CommonOptions common, CliConsole console)
         await using MembershipClient cluster = Connect(PathOf(_members));
         var presence = new Presence(cluster, new ServiceReviewer(programs).Answer, log);
         using var systemd = ServiceNotifier.Open(console.Environment(ServiceNotifier.AddressVariable), sendTimeoutMs: 1000);
-        var loop = new SupervisorLoop(api, cluster, new ResourceRunner(programs, state, log), presence, systemd, log);
+        Action<string, string>? notify = systemd is null ? null : systemd.Notify;
+        var loop = new SupervisorLoop(api, cluster, new ResourceRunner(programs, state, log), presence, notify, log);
         using PosixSignalRegistration restart = OnSignal(PosixSignal.SIGTERM, loop.Exit);
         using PosixSignalRegistration stop = OnSignal(PosixSignal.SIGINT, loop.Leave);
         return await loop.RunAsync().ConfigureAwait(false);

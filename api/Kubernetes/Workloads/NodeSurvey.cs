@@ -6,6 +6,7 @@ using Cluster.Fencing.Http;
 using Cluster.Fencing.Kubernetes;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Microsoft.Extensions.Logging;
 using FenceKind = Cluster.Membership.Protocol.FenceKind;
 
 namespace Cluster.Api.Server.Kubernetes;
@@ -14,7 +15,11 @@ namespace Cluster.Api.Server.Kubernetes;
 /// All that is not urgent: checks for the status, untainting, Events and NotReady Nodes. Every voter looks, which also keeps its
 /// connection open for when it leads. Only the node on duty changes anything.
 /// </summary>
-internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, RuntimeCluster cluster)
+internal sealed partial class NodeSurvey(
+    WorkloadContext context,
+    NodeId self,
+    Func<CancellationToken, Task<ClusterDocument>> readStatus,
+    Action<IReadOnlyList<AttentionDocument>> publish)
 {
     private const double MaxPauseSeconds = 15;
 
@@ -22,6 +27,7 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
     private readonly NotReadyWatch? _notReady =
         context.Configuration.FenceNotReadyAfter is { } limit ? new(limit, TimeProvider.System) : null;
 
+    private List<AttentionDocument> _found = [];
     private IReadOnlyList<string> _missing = [];
     private Deadline _nextReview = new(TimeSpan.Zero);
     private Deadline _next = new(TimeSpan.Zero);
@@ -38,15 +44,16 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
         if (isNews || _next.Passed)
         {
             List<AttentionDocument> found = view.Looks ? await LookAsync(view, cancellation).ConfigureAwait(false) : [];
-            foreach (AttentionDocument item in found.Where(each => cluster.Kubernetes.All(old => old.Problem != each.Problem)))
+            foreach (AttentionDocument item in found.Where(each => _found.All(old => old.Problem != each.Problem)))
             {
                 LogFinding(context.Log, item.Problem, item.Remedy);
             }
 
             // Most findings follow a reboot and end within seconds.
-            bool isFresh = isNews || cluster.Kubernetes.Count == 0;
+            bool isFresh = isNews || _found.Count == 0;
             _pauseSeconds = found.Count == 0 ? MaxPauseSeconds : isFresh ? 1 : Math.Min(_pauseSeconds * 1.3, MaxPauseSeconds);
-            (cluster.Kubernetes, _last, _next) = (found, view, new Deadline(TimeSpan.FromSeconds(_pauseSeconds)));
+            (_found, _last, _next) = (found, view, new Deadline(TimeSpan.FromSeconds(_pauseSeconds)));
+            publish(found);
         }
 
         await applied.WaitAsync(_next.Remaining, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -166,7 +173,7 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
     private async Task<AttentionDocument> FenceAsync(Worker worker, FenceKind kind, KubeApi api, CancellationToken cancellation)
     {
         // An operation ends the node's lease at once, so one that can't succeed would block the locks of a working member.
-        ClusterDocument status = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
+        ClusterDocument status = await readStatus(cancellation).ConfigureAwait(false);
         string detail = "it is not fenced, because no fence device is ready for it";
         bool hasDevice = status.Nodes.Any(
             node => node.Id == worker.Id && node.ReadinessCause is null or AttentionCauses.FenceDegraded);

@@ -4,6 +4,7 @@ using Cluster.Fencing.Kubernetes;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
+using Microsoft.Extensions.Logging;
 
 namespace Cluster.Api.Server.Kubernetes;
 

@@ -14,9 +14,9 @@ internal static class WorkloadService
         if (daemon.Kubernetes is { } configuration)
         {
             using WorkloadContext context = new(configuration, runtime, log);
+            NodeSurvey survey = new(context, new NodeId(daemon.Self.Id), cluster.ReadAsync, found => cluster.Kubernetes = found);
             await Task.WhenAll(
-                new WorkloadReleaser(context).RunAsync(cancellation),
-                new NodeSurvey(context, new NodeId(daemon.Self.Id), cluster).RunAsync(cancellation)).ConfigureAwait(false);
+                new WorkloadReleaser(context).RunAsync(cancellation), survey.RunAsync(cancellation)).ConfigureAwait(false);
         }
     }
 }

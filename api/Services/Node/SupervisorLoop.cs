@@ -6,13 +6,13 @@ using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
 using Cluster.Consensus;
-using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Supervision;
 
 /// <summary>The shell of <see cref="Supervisor"/>. Other threads only post inputs, and one loop applies them.</summary>
 internal sealed class SupervisorLoop(
-    ApiClient api, IMembershipClient cluster, ResourceRunner runner, Presence presence, ServiceNotifier? systemd, TextWriter log)
+    ApiClient api, IMembershipClient cluster, ResourceRunner runner, Presence presence, Action<string, string>? notifySystemd,
+    TextWriter log)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
 
@@ -126,7 +126,7 @@ internal sealed class SupervisorLoop(
             if (now >= _notifyAt)
             {
                 _notifyAt = now + s_poll;
-                systemd?.Notify("WATCHDOG=1", _core.TakesServices ? "Takes services" : "Takes no services");
+                notifySystemd?.Invoke("WATCHDOG=1", _core.TakesServices ? "Takes services" : "Takes no services");
             }
         }
         catch (SocketException)
@@ -163,7 +163,7 @@ internal sealed class SupervisorLoop(
     {
         ServiceList? after = await CallAsync(() => api.SendAsync(
             HttpMethod.Put,
-            $"{ServiceWait.PathOf(service)}/report",
+            $"/v1/services/{Uri.EscapeDataString(service)}/report",
             request,
             ApiJson.Default.ServiceReportRequest,
             ApiJson.Default.ServiceList,
