@@ -30,6 +30,7 @@ public sealed class ServiceSimulationTests
     [Tier(Tier.Full)]
     public void Nor_does_any_of_many() => AssertClean(49, 2000);
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [MemberData(nameof(MutantNames))]
     public void Each_mutant_is_caught_by_its_checker(string name)

@@ -14,7 +14,7 @@ public sealed class InquiryTests
     [Fact]
     public void A_glimpse_does_so_on_further_seeds() => RunSeeds(101, 200);
 
-    [Tier(Tier.Default)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData((int)InquiryMutations.SkipWriters)]
     [InlineData((int)InquiryMutations.KeepFirstReport)]

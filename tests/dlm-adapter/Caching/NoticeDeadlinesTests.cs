@@ -42,6 +42,8 @@ public sealed class NoticeDeadlinesTests
         Assert.Equal(DeadlineVerdict.Evict, Answer(isBlocking: true));
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData((int)DeadlineMutations.None, 5)]
     [InlineData((int)DeadlineMutations.ForgetUnwanted, null)]
@@ -71,6 +73,8 @@ public sealed class NoticeDeadlinesTests
         Assert.Equal(0, _deadlines.Running);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData((int)DeadlineMutations.None, 11)]
     [InlineData((int)DeadlineMutations.CountOwnPause, 1)]

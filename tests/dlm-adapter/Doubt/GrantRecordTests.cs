@@ -93,6 +93,8 @@ public sealed class GrantRecordTests
         }
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -139,6 +141,8 @@ public sealed class GrantRecordTests
             string.Join(' ', record.Releasable().Select(each => each.Member.Value).Order());
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -14,6 +14,7 @@ public sealed class RemoteLeaseTests
     [Tier(Tier.Full)]
     public void The_client_stops_before_its_lock_passes_on_with_many_seeds() => Simulate(5000);
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(RemoteLeaseMutations.OutlastNodeLease)]
     [InlineData(RemoteLeaseMutations.OutlastLinger)]

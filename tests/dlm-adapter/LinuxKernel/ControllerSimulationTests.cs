@@ -30,6 +30,7 @@ public sealed class ControllerSimulationTests
             "restart around a mount's answer, with stacks", "restart around a mount's answer, without stacks",
         ]);
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(nameof(ControllerMutation.StartBeforeFencing), "S3")]
     [InlineData(nameof(ControllerMutation.CommsLeftInPlace), "journal")]

@@ -47,22 +47,19 @@ public sealed class LockTablePropertyTests
     public static TheoryData<LockTableMutations> Mutations() =>
         [.. Enum.GetValues<LockTableMutations>().Except([LockTableMutations.None])];
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [MemberData(nameof(Mutations))]
-    public void A_deliberate_mistake_is_caught(LockTableMutations mutation)
+    public void A_deliberate_mistake_is_caught(LockTableMutations mutation) => SeedHunt.AssertCaught(mutation, seeds: 500, seed =>
     {
-        for (ulong seed = 1; seed <= 500; seed++)
+        try
         {
-            try
-            {
-                new RandomWalk(seed, mutation).Run(Steps);
-            }
-            catch (Exception caught) when (caught is Difference or InvalidOperationException)
-            {
-                return;
-            }
+            new RandomWalk((ulong)seed, mutation).Run(Steps);
+            return false;
         }
-
-        Assert.Fail($"{mutation} was not caught within 500 seeds");
-    }
+        catch (Exception caught) when (caught is Difference or InvalidOperationException)
+        {
+            return true;
+        }
+    });
 }

@@ -48,30 +48,15 @@ public sealed class DeadlockSimulationTests
         Assert.True(twice * 20 < broken, $"{twice} of {broken} were refused for a deadlock that another one had broken a moment before");
     }
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(LockSpaceMutations.WrongVictim, "victim")]
     [InlineData(LockSpaceMutations.SearchOnce, "slow")]
     [InlineData(LockSpaceMutations.HideCycles, "untold")]
     [InlineData(LockSpaceMutations.BreakUnconfirmed, "phantom")]
-    public void A_deliberate_fault_is_caught(LockSpaceMutations mutation, string promise)
-    {
-        for (ulong seed = 1; seed <= 3000; seed++)
-        {
-            try
-            {
-                new SimulatedSpace(seed, mutation, transactions: true).Run(Steps);
-            }
-            catch (Violation caught) when (caught.Message.StartsWith(promise, StringComparison.Ordinal))
-            {
-                TestContext.Current.TestOutputHelper!.WriteLine($"seed {seed}: {caught.Message}");
-                return;
-            }
-            catch (Violation)
-            {
-                // Another promise broke first.
-            }
-        }
-
-        Assert.Fail($"{mutation} was not caught within 3000 seeds");
-    }
+    public void A_deliberate_fault_is_caught(LockSpaceMutations mutation, string promise) => SeedHunt.AssertCaught(
+        mutation,
+        seeds: 3000,
+        seed => Record.Exception(() => new SimulatedSpace((ulong)seed, mutation, transactions: true).Run(Steps)) is { } caught
+            && Assert.IsType<Violation>(caught).Message.StartsWith(promise, StringComparison.Ordinal));
 }

@@ -25,7 +25,7 @@ public sealed class LargeSpaceSimulationTests
     public void Nor_under_many_seeds(string simulation) => RunSeeds(
         simulation, int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "300", CultureInfo.InvariantCulture));
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(LockSpaceMutations.ReportBeforeDelivery, "replay", "S8")]
     [InlineData(LockSpaceMutations.LeaveEarlierMessagesBehind, "faults", "barrier")]
@@ -35,9 +35,11 @@ public sealed class LargeSpaceSimulationTests
     [InlineData(LockSpaceMutations.IgnoreMeshLimits, "upgrades", "liveness")]
     [InlineData(LockSpaceMutations.WaitForMonitors, "stalls", "L4")]
     [InlineData(LockSpaceMutations.IgnoreLinkAlarm, "stalls", "L4")]
-    public void A_deliberate_fault_is_caught(LockSpaceMutations mutation, string simulation, string promise) => Assert.Contains(
-        Enumerable.Range(1, MaxSeedsForMutant).SelectMany(seed => Run(simulation, seed, mutation)),
-        violation => violation.StartsWith(promise, StringComparison.Ordinal));
+    public void A_deliberate_fault_is_caught(LockSpaceMutations mutation, string simulation, string promise) =>
+        SeedHunt.AssertCaught(
+            mutation,
+            MaxSeedsForMutant,
+            seed => Run(simulation, seed, mutation).Exists(broken => broken.StartsWith(promise, StringComparison.Ordinal)));
 
     private static void RunSeeds(string simulation, int seeds)
     {

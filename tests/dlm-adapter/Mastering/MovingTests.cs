@@ -189,6 +189,8 @@ public sealed class MovingTests
         UseUntilItMoves(space, 2);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(LockSpaceMutations.None, true)]
     [InlineData(LockSpaceMutations.ForgetMoves, false)]

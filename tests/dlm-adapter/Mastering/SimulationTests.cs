@@ -7,7 +7,7 @@ namespace Cluster.Locks.Mastering.Tests;
 public sealed class SimulationTests
 {
     private const int Steps = 3000;
-    private const ulong SeedsOfMutant = 2000;
+    private const int SeedsOfMutant = 2000;
 
     // CLUSTER_LOCK_SEEDS runs more of them.
     private static readonly ulong SeedsOfOne =
@@ -85,37 +85,24 @@ public sealed class SimulationTests
         return string.Join('\n', trace.TakeLast(40));
     }
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(LockSpaceMutations.RecoverAtStop, "S8")]
     [InlineData(LockSpaceMutations.SkipLastBarrier, "S8")]
     [InlineData(LockSpaceMutations.IgnoreLease, "S2")]
     [InlineData(LockSpaceMutations.ForgetGenerationInTokens, "S6")]
     [InlineData(LockSpaceMutations.NeverRetransmit, "liveness")]
-    [InlineData(LockSpaceMutations.KeepUnfinishedAdoptions, "invariant", 400)]
-    [InlineData(LockSpaceMutations.HideDemotions, "history", 80)]
+    [InlineData(LockSpaceMutations.KeepUnfinishedAdoptions, "invariant")]
+    [InlineData(LockSpaceMutations.HideDemotions, "history")]
     [InlineData(LockSpaceMutations.LoseValues, "history")]
     [InlineData(LockSpaceMutations.TrustDeadWriters, "history")]
-    [InlineData(LockSpaceMutations.ForgetParents, "S8", 250)]
+    [InlineData(LockSpaceMutations.ForgetParents, "S8")]
     [InlineData(LockSpaceMutations.MoveAtOnce, "liveness")]
     [InlineData(LockSpaceMutations.LeaveTokensBehind, "S6")]
-    public void A_deliberate_fault_is_caught(LockSpaceMutations mutation, string promise, ulong from = 1)
-    {
-        // From shortly before the seed that shows it as the core is now: that saves time, and no more.
-        for (ulong seed = from; seed < from + SeedsOfMutant; seed++)
-        {
-            try
-            {
-                new SimulatedSpace(seed, mutation).Run(Steps);
-            }
-            catch (Exception caught) when (caught is Violation or InvalidOperationException or KeyNotFoundException)
-            {
-                if (caught.Message.StartsWith(promise, StringComparison.Ordinal))
-                {
-                    return;
-                }
-            }
-        }
-
-        Assert.Fail($"{mutation} was not caught within {SeedsOfMutant} seeds");
-    }
+    public void A_deliberate_fault_is_caught(LockSpaceMutations mutation, string promise) => SeedHunt.AssertCaught(
+        mutation,
+        SeedsOfMutant,
+        seed => Record.Exception(() => new SimulatedSpace((ulong)seed, mutation).Run(Steps)) is { } caught
+            && caught is Violation or InvalidOperationException or KeyNotFoundException
+            && caught.Message.StartsWith(promise, StringComparison.Ordinal));
 }

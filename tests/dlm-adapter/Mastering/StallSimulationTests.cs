@@ -32,6 +32,7 @@ public sealed class StallSimulationTests
             $"too tame: {unreachable} times unreachable; awaited {faulty} times at fault and {heldUp} times held up");
     }
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(LockSpaceMutations.CountOwnPause, "L3")]
     [InlineData(LockSpaceMutations.WatchDeparted, "L3")]

@@ -16,6 +16,7 @@ public sealed class UpgradeSimulationTests
     [Fact]
     public void No_promise_breaks_on_further_seeds() => Run(1001, 600);
 
+    [Tier(Tier.Shipped)]
     [Fact]
     public void A_member_that_ignores_an_old_one_is_caught() =>
         Assert.StartsWith("agreement", FirstCaught(LockSpaceMutations.IgnoreOlderMembers), StringComparison.Ordinal);
@@ -25,9 +26,16 @@ public sealed class UpgradeSimulationTests
     public void A_table_that_is_kept_on_a_fallback_is_caught() =>
         Assert.Matches("^(S8|invariant|history|liveness)", FirstCaught(LockSpaceMutations.KeepTableOnFallback));
 
-    private static string FirstCaught(LockSpaceMutations mutation) => Enumerable.Range(1, 1000)
-        .Select(seed => Record.Exception(() => new SimulatedSpace((ulong)seed, mutation) { MixesReleases = true }.Run(Steps)))
-        .FirstOrDefault(caught => caught is not null)?.Message ?? "not caught";
+    private static string FirstCaught(LockSpaceMutations mutation)
+    {
+        Exception? caught = null;
+        SeedHunt.AssertCaught(mutation, seeds: 1000, seed =>
+        {
+            caught = Record.Exception(() => new SimulatedSpace((ulong)seed, mutation) { MixesReleases = true }.Run(Steps));
+            return caught is not null;
+        });
+        return caught!.Message;
+    }
 
     private static void Run(int first, int seeds)
     {

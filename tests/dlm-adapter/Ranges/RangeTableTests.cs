@@ -16,6 +16,7 @@ public sealed class RangeTableTests
     [Fact]
     public void The_table_does_what_the_model_does_on_further_seeds() => Walk(1000, 1500, RangeMutations.None);
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(RangeMutations.LastPositionIgnored)]
     [InlineData(RangeMutations.GrowsOverHolders)]

@@ -9,6 +9,8 @@ public sealed class ForgottenGroupTests
     private StateDriver _driver = NewDriver();
     private int _names;
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]
@@ -20,6 +22,8 @@ public sealed class ForgottenGroupTests
         Assert.Equal(next, UseAndForget("locks"));
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(false, "failed held used")]
     [InlineData(true, "used")]

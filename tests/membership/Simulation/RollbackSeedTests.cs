@@ -20,12 +20,6 @@ public sealed class RollbackSeedTests
     public void No_other_fault_is_taken_for_a_rollback() =>
         AssertClean(Seeds.Where(seed => !new RaftPlan(seed).RollsBack).Take(24));
 
-    [Theory]
-    [InlineData("rolled-back-voter-counted")]
-    [InlineData("receipts-ignored")]
-    [InlineData("lag-taken-for-rollback")]
-    public void The_checker_catches_a_mutant(string name) => Assert.Equal("rollback", MutantTests.Catch(name).Rule);
-
     private static void AssertClean(IEnumerable<ulong> seeds) => Assert.All(
         seeds.Select(seed => SeedRun.Run(seed, Mutant.None)),
         result => Assert.True(result.IsClean, $"seed {result.Seed} broke {result.Rule}: {result.What}"));

@@ -35,6 +35,7 @@ public sealed class RoughSeedTests
         int Count(params string[] parts) => lines.Count(line => parts.All(part => line.Contains(part, StringComparison.Ordinal)));
     }
 
+    [Tier(Tier.Full)]
     [Theory]
     [InlineData(RaftMutations.AcknowledgeBeforePersisted)]
     [InlineData(RaftMutations.VotesWhileHearingLeader)]

@@ -5,6 +5,8 @@ namespace Cluster.Locks.Mastering.Tests.Replay;
 /// <summary>Member 3 succeeds member 2, whose user held "r".</summary>
 public sealed class InheritedLockTests
 {
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

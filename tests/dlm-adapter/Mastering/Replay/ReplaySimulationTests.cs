@@ -21,25 +21,28 @@ public sealed class ReplaySimulationTests
     public void Nor_under_many_seeds() => RunSeeds(
         int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture));
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(ReplayFault.ReleasedBeforeReplayed, "lost")]
     [InlineData(ReplayFault.NotRegistered, "lost")]
     [InlineData(ReplayFault.ConversionForgotten, "lost")]
     [InlineData(ReplayFault.ParentForgotten, "S8")]
     public void A_fault_in_the_exchange_is_caught(ReplayFault fault, string promise) =>
-        AssertCaught(seed => ReplaySimulation.Run(seed, fault: fault), promise);
+        AssertCaught(fault, seed => ReplaySimulation.Run(seed, fault: fault), promise);
 
     [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(nameof(ReplayMutation.TreesStaySettled), "S8")]
     [InlineData(nameof(ReplayMutation.OutdatedClaimWins), "lost")]
     [InlineData(nameof(ReplayMutation.ConversionNeverSent), "S8")]
-    public void A_fault_in_the_core_is_caught(string mutation, string promise) =>
-        AssertCaught(seed => ReplaySimulation.Run(seed, Enum.Parse<ReplayMutation>(mutation)), promise);
+    public void A_fault_in_the_core_is_caught(string mutation, string promise)
+    {
+        ReplayMutation mutant = Enum.Parse<ReplayMutation>(mutation);
+        AssertCaught(mutant, seed => ReplaySimulation.Run(seed, mutant), promise);
+    }
 
-    private static void AssertCaught(Func<int, ReplayChecker> run, string promise) => Assert.Contains(
-        Enumerable.Range(1, MaxSeedsForMutant).SelectMany(seed => run(seed).Violations),
-        violation => violation.StartsWith(promise, StringComparison.Ordinal));
+    private static void AssertCaught(Enum mutant, Func<int, ReplayChecker> run, string promise) => SeedHunt.AssertCaught(
+        mutant, MaxSeedsForMutant, seed => run(seed).Violations.Exists(why => why.StartsWith(promise, StringComparison.Ordinal)));
 
     private static void RunSeeds(int seeds)
     {

@@ -26,6 +26,7 @@ public sealed class UserSimulationTests
     public void A_mutant_of_the_orphan_rules_is_caught(LockTableMutations mutation, string promise) =>
         AssertCaught(promise, mutation, default);
 
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(nameof(UserLockMutations.UnrecordedTokensReused), "S6")]
     [InlineData(nameof(UserLockMutations.UnrecordedHolderIgnored), "S8")]

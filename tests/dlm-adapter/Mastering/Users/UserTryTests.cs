@@ -18,6 +18,7 @@ public sealed class UserTryTests
     public void A_try_that_overtakes_a_release_is_granted(int trier, bool goesDown, bool converts) =>
         Assert.Equal([Granted], Overtake(new(), (ulong)trier, goesDown, converts, lateMs: 400));
 
+    [Tier(Tier.Shipped)]
     [Fact]
     public void The_mutant_refuses_it() => Assert.Equal(
         [Refused], Overtake(new(mutations: UserLockMutations.FirstRefusalReported), 3, false, false, lateMs: 0));

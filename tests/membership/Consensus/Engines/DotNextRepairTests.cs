@@ -14,6 +14,8 @@ public sealed class DotNextRepairTests
     private static readonly TimeSpan s_long = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_short = TimeSpan.FromMilliseconds(200);
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -32,6 +34,8 @@ public sealed class DotNextRepairTests
         static bool AcknowledgesTwo(RaftMessage message) => message is { Kind: RaftMessageKind.AppendResponse, Index.Value: 2 };
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -47,6 +51,8 @@ public sealed class DotNextRepairTests
         Assert.Equal(isRepaired ? 3UL : 1UL, node.Log.Status.LastIndex.Value);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -71,6 +77,8 @@ public sealed class DotNextRepairTests
         Assert.Contains(node.Sent, message => message.Kind == RaftMessageKind.SnapshotChunk);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -85,6 +93,8 @@ public sealed class DotNextRepairTests
         Assert.True(await VotesAsync(node, new Term(3)));
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -153,6 +163,8 @@ public sealed class DotNextRepairTests
         Assert.True(node.Log.Status.ConfirmedUntil < node.Now);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -172,6 +184,8 @@ public sealed class DotNextRepairTests
             message is { Kind: RaftMessageKind.ReadResponse, Context: 7, Rejected: false };
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -187,6 +201,8 @@ public sealed class DotNextRepairTests
         Assert.Equal(isRepaired, node.Sent.Exists(message => message is { SentAt.Nanoseconds: 77, Match.Value: 0 }));
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -209,6 +225,8 @@ public sealed class DotNextRepairTests
         Assert.Equal((LogRole.PreCandidate, Term.Zero), (node.Log.Status.Role, node.Log.Status.Term));
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
