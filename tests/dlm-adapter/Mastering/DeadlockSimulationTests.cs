@@ -18,9 +18,6 @@ public sealed class DeadlockSimulationTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(10_001)]
-    [InlineData(20_001)]
-    [InlineData(30_001)]
     public void Nobody_is_refused_without_a_deadlock_and_no_deadlock_lasts(int firstSeed)
     {
         int broken = 0;
@@ -47,6 +44,14 @@ public sealed class DeadlockSimulationTests
         Assert.True(broken > (int)Seeds, $"too tame: {broken} deadlocks in {Seeds} runs");
         Assert.True(twice * 20 < broken, $"{twice} of {broken} were refused for a deadlock that another one had broken a moment before");
     }
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(10_001)]
+    [InlineData(20_001)]
+    [InlineData(30_001)]
+    public void Nor_on_further_seeds(int firstSeed) =>
+        Nobody_is_refused_without_a_deadlock_and_no_deadlock_lasts(firstSeed);
 
     [Tier(Tier.Shipped)]
     [Theory]

@@ -17,7 +17,7 @@ public sealed class LargeSpaceSimulationTests
 
     [Theory]
     [MemberData(nameof(Simulations))]
-    public void No_promise_breaks(string simulation) => RunSeeds(simulation, 20);
+    public void No_promise_breaks(string simulation) => RunSeeds(simulation, 7);
 
     [Tier(Tier.Full)]
     [Theory]

@@ -15,13 +15,13 @@ public sealed class SimulationTests
 
     [Tier(Tier.Full)]
     [Theory]
+    [InlineData(1)]
     [InlineData(20_001)]
     [InlineData(30_001)]
     [InlineData(50_001)]
     public void No_promise_breaks_on_further_seeds(int firstSeed) => No_promise_breaks_whatever_fails(firstSeed);
 
     [Theory]
-    [InlineData(1)]
     [InlineData(10_001)]
     public void No_promise_breaks_whatever_fails(int firstSeed)
     {

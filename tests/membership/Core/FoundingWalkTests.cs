@@ -5,12 +5,13 @@ namespace Cluster.Membership.Tests;
 [CpuBound]
 public sealed class FoundingWalkTests
 {
-    [Fact]
-    public void Whatever_the_copy_lacks_nothing_that_runs_loses_what_it_holds()
+    [Theory]
+    [InlineData(200)]
+    public void Whatever_the_copy_lacks_nothing_that_runs_loses_what_it_holds(int seeds)
     {
         int starts = 0;
         int returns = 0;
-        for (ulong seed = 1; seed <= 500; seed++)
+        for (ulong seed = 1; seed <= (ulong)seeds; seed++)
         {
             FoundingWalk walk = new(seed);
             string? broken = walk.Run();
@@ -19,8 +20,14 @@ public sealed class FoundingWalkTests
             returns += walk.Returns;
         }
 
-        Assert.True(starts > 1_000 && returns > 100, $"too tame: {starts} generations began after a founding, {returns} machines came back that had only been cut off");
+        Assert.True(
+            starts > 2 * seeds && returns > seeds / 5,
+            $"too tame: {starts} generations began after a founding, {returns} machines came back that had only been cut off");
     }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public void Nor_on_further_seeds() => Whatever_the_copy_lacks_nothing_that_runs_loses_what_it_holds(500);
 
     [Theory]
     [InlineData(MembershipMutations.TrustFormerLives)]

@@ -11,16 +11,22 @@ public sealed class RoughSeedTests
 {
     [Theory]
     [InlineData(2, 30)]
-    [InlineData(3, 150)]
-    [InlineData(4, 30)]
-    [InlineData(5, 80)]
+    [InlineData(3, 30)]
+    [InlineData(4, 10)]
+    [InlineData(5, 10)]
     public void Faults_break_no_promise_and_after_them_everything_is_committed_everywhere(int voters, int seeds) =>
         Assert.All(Plans(voters, spares: 0).Take(seeds), plan => RunClean(plan, lines: 0));
 
+    [Tier(Tier.Full)]
     [Theory]
-    [InlineData(1, 4, 20)]
+    [InlineData(3, 150)]
+    [InlineData(4, 30)]
+    [InlineData(5, 80)]
+    public void Nor_on_further_seeds(int voters, int seeds) =>
+        Faults_break_no_promise_and_after_them_everything_is_committed_everywhere(voters, seeds);
+
+    [Theory]
     [InlineData(3, 3, 50)]
-    [InlineData(5, 2, 25)]
     public void Nor_do_changes_of_the_configuration_and_transfers(int voters, int spares, int seeds)
     {
         string[] lines = [.. Plans(voters, spares).Take(seeds).SelectMany(plan => RunClean(plan, int.MaxValue).Lines)];
@@ -34,6 +40,13 @@ public sealed class RoughSeedTests
 
         int Count(params string[] parts) => lines.Count(line => parts.All(part => line.Contains(part, StringComparison.Ordinal)));
     }
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(1, 4, 20)]
+    [InlineData(5, 2, 25)]
+    public void Nor_at_other_sizes(int voters, int spares, int seeds) =>
+        Nor_do_changes_of_the_configuration_and_transfers(voters, spares, seeds);
 
     [Tier(Tier.Full)]
     [Theory]

@@ -26,11 +26,11 @@ public sealed class SeedTests
     }
 
     [Fact]
-    public void The_first_seeds_are_clean() => AssertClean(1, 12);
+    public void The_first_seeds_are_clean() => AssertClean(1, 6);
 
     [Tier(Tier.Full)]
     [Fact]
-    public void Further_seeds_are_clean() => AssertClean(13, 200);
+    public void Further_seeds_are_clean() => AssertClean(7, 200);
 
     [Theory]
     [InlineData(1)]

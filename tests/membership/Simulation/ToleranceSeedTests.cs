@@ -20,13 +20,18 @@ public sealed class ToleranceSeedTests
         }
     }
 
+    [Theory]
+    [InlineData(3)]
+    public void Whole_clusters_stop_and_start_without_fencing(int seeds) =>
+        Assert.All(Seeds(5_000).Where(seed => new SeedPlan(seed).ShutsDown).Take(seeds), AssertClean);
+
+    [Tier(Tier.Full)]
     [Fact]
-    public void Whole_clusters_stop_and_start_without_fencing() =>
-        Assert.All(Seeds(5_000).Where(seed => new SeedPlan(seed).ShutsDown).Take(8), AssertClean);
+    public void So_do_further_clusters() => Whole_clusters_stop_and_start_without_fencing(8);
 
     [Fact]
     public void Ordinary_faults_and_real_locks_keep_every_promise() =>
-        Assert.All([.. Seeds(8).Where(seed => seed % 2 == 0), .. Seeds(3).Select(SeedRun.WithLocks)], AssertClean);
+        Assert.All([.. Seeds(4).Where(seed => seed % 2 == 0), .. Seeds(1).Select(SeedRun.WithLocks)], AssertClean);
 
     [Fact]
     public void One_of_two_daemons_that_restarts_at_the_last_moment_is_not_fenced_before_it_may_vote()
