@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # ./cluster test: what each tier installs and builds before the runner starts. ./cluster sources this file, and defines
-# the need functions, build, guests, servers, workers and $configuration. See docs/internals/testing.md.
+# the need functions, build, digest, once, ship, guests, servers, workers and $configuration. See docs/internals/testing.md.
 
 readonly last_release=290497de parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
 runner_wrapper=() runner_options=()
@@ -10,7 +10,8 @@ list_parts() {
 }
 
 refuse_test() {
-  echo "cluster: test $1. Use: ./cluster test [quick|default|shipped|full [--part NAME]] [FILTER]" >&2
+  echo "cluster: test $1. Use: ./cluster test [quick|default|shipped|full [--part NAME]] [FILTER]," \
+    "or ./cluster test changed [--all] [COMMIT]" >&2
   exit 2
 }
 
@@ -51,36 +52,66 @@ images_for() {
   if [[ $boots == *workers* ]]; then workers || echo "cluster: the tests under kubelets are skipped" >&2; fi
 }
 
-# The upgrade test would build the release by itself, while no other suite can run. This uses idle CPU time until then, with a
-# compiler server of its own: the checkout's must not inherit the priority.
-begin_release_build() {
-  SharedCompilationId=release chrt --idle 0 tests/Integration/Release/build.sh "$last_release" >/dev/null 2>&1 &
+# install_and_build TIER SOLUTION: installing mostly waits for the network and the disk, so the build runs beside it.
+install_and_build() {
+  build "$2" &
+  [ "$1" = quick ] || install_for "$1"
+  wait $!
 }
 
-# Builds the packages, and has the tests use them and the programs in them.
-use_packages() {
+# The upgrade test would build the release by itself. This uses the core that the chain of the checkout's projects leaves idle.
+begin_release_build() {
+  tests/Integration/Release/build.sh "$last_release" >/dev/null 2>&1 &
+}
+
+build_packages() {
   local package
   echo "cluster: building the packages in artifacts/packages" >&2
   rm -rf "$packages"
+  ship
   packaging/build.sh --out "$packages" >/dev/null
   for package in "$packages"/*.deb; do dpkg-deb --extract "$package" "$packages/unpacked"; done
+}
+
+# Has the tests use the packages and the programs in them.
+use_packages() {
+  once "$packages" "$(digest . :!tests :!.ci :!.github :!cluster)${CLUSTER_PROGRAMS:+-$RANDOM$RANDOM}" build_packages
   export CLUSTER_PACKAGES=$packages CLUSTER_PROGRAMS=$packages/unpacked/usr/lib/clusterd
+}
+
+build_arm64_packages() {
+  echo "cluster: building the arm64 packages in artifacts/packages/arm64" >&2
+  packaging/build.sh --arch arm64 --only debian,rpm --out "$packages/arm64" >/dev/null
+  tests/Integration/Arm64/unpack.sh "$packages/arm64"
 }
 
 # They take as long again, so only a run that may include their tests builds them.
 use_arm64_packages() {
   need_arm64_tools
-  echo "cluster: building the arm64 packages in artifacts/packages/arm64" >&2
-  packaging/build.sh --arch arm64 --only debian,rpm --out "$packages/arm64" >/dev/null
-  tests/Integration/Arm64/unpack.sh "$packages/arm64"
+  once "$packages/arm64" "$(cat "$packages/.digest")" build_arm64_packages
   export CLUSTER_PACKAGES_ARM64=$packages/arm64
 }
 
-# run_tests [TIER [--part NAME] [FILTER]]
+# choose_changes COMMIT: committed or not, and also new files.
+choose_changes() {
+  local list=artifacts/tests/changed-files
+  git rev-parse --quiet --verify --end-of-options "$1^{commit}" >/dev/null || refuse_test "changed finds no commit '$1'"
+  { git diff -z --name-only --no-renames "$1" -- && git ls-files -z --others --exclude-standard; } | tr '\0' '\n' >"$list"
+  if [ ! -s "$list" ]; then
+    echo "cluster: nothing has changed since $1; name an earlier commit" >&2
+    echo "0 passed, 0 failed"
+    exit 0
+  fi
+  echo "files changed since $1: $(wc -l <"$list")"
+  echo "left out, as always: the analyzers, the style checks, and the tiers shipped and full"
+  runner_options+=(--changed "$list")
+}
+
+# run_tests [TIER [--part NAME] [FILTER]] | changed [--all] [COMMIT]
 run_tests() {
-  local tier=${1:-default} part='' limit=20 solution=Cluster.sln project programs=()
+  local tier=${1:-default} part='' passed='' limit=15 solution=Cluster.sln project programs=()
   local projects=(tests/*/*.Tests.csproj tests/*/*/*.Tests.csproj)
-  [[ $tier =~ ^(quick|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
+  [[ $tier =~ ^(changed|quick|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
   [ $# -eq 0 ] || shift
   if [ "$tier $*" = "full --parts" ]; then
     list_parts
@@ -90,10 +121,18 @@ run_tests() {
     grep -qxF -- "$part" <(list_parts) || refuse_test "full has no part '$part'; its parts are $(list_parts | xargs)"
     runner_options+=(--part "$part")
     shift 2
+  elif [ "$tier ${1:-}" = "changed --all" ]; then
+    limit=''
+    shift
   fi
   [[ $# -le 1 && ${1:-} != -* ]] || refuse_test "$tier can't use '$*'"
 
+  mkdir -p artifacts/tests
   case $tier in
+    changed)
+      limit=${limit:+5}
+      choose_changes "${1:-HEAD}"
+      set -- ;;
     quick)
       limit=5 solution=tests/Quick.slnf
       mapfile -t projects < <(grep -o 'tests/[^"]*\.Tests\.csproj' "$solution") ;;
@@ -101,25 +140,29 @@ run_tests() {
       # shellcheck disable=SC2034
       analyzers=true
       [ $# -gt 0 ] || runner_options+=(--check .ci/lint) ;;
-    full) limit=${part:+45} ;;
+    full)
+      limit=${part:+45}
+      if [ $# -eq 0 ] && [ -z "${CLUSTER_PROGRAMS:-}" ]; then
+        passed=artifacts/tests/passed/$(digest . :!tests :!.ci :!.github :!cluster ':!*.md')
+        mkdir -p "$passed"
+        runner_options+=(--passed "$passed")
+      fi ;;
   esac
   [ -z "$limit" ] || runner_options+=(--limit "$limit")
 
   # Most processes live for less than a minute. Profile-guided compilation, and optimizing a method before its 1024th call,
   # cost them more than they gain.
   export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
-  [ "$tier" = quick ] || phase install install_for "$tier"
-  [ "$tier" != full ] || phase images images_for "$part"
   [ "$tier $#" != "default 0" ] || begin_release_build
-  phase build build "$solution"
+  phase "install and build" install_and_build "${tier/changed/default}" "$solution"
+  [ "$tier" != full ] || phase images images_for "$part"
   [[ $tier != shipped && $tier != full ]] || phase packages use_packages
   [[ $tier != full || ${part:-${1:-arm64}} != *[Aa]rm64* ]] || phase arm64-packages use_arm64_packages
   for project in "${projects[@]}"; do
     programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")
   done
-  mkdir -p artifacts/tests
   exec "${runner_wrapper[@]}" "tests/tools/Runner/bin/$configuration/net10.0/cluster-test" "${runner_options[@]}" \
-    --results "artifacts/tests/$tier${part:+-$part}.tsv" "$tier" "${1:-}" "${programs[@]}"
+    --results "artifacts/tests/$tier${part:+-$part}.tsv" "${tier/changed/default}" "${1:-}" "${programs[@]}"
 }
 
 # run_coverage [FILTER]

@@ -6,7 +6,7 @@ internal enum Demand
     /// <summary>A fair share, because it waits for real clocks.</summary>
     Shared,
 
-    /// <summary>No other job at normal priority, because its clusters fence a node that is late.</summary>
+    /// <summary>No other job, because it is about timing.</summary>
     Exclusive,
 
     /// <summary>Only CPU time, whenever there is some.</summary>

@@ -23,7 +23,9 @@ internal sealed record Execution(int? ExitCode, string Output, TimeSpan Cpu)
     public static async Task<Execution> RunAsync(string path, IEnumerable<string> arguments, Demand demand)
     {
         string log = Path.GetTempFileName();
-        string[] priority = demand == Demand.CpuBound ? ["chrt", "--idle", "0"] : [];
+
+        // Not the idle class, which gets no time at all on a busy machine.
+        string[] priority = demand == Demand.CpuBound ? ["nice", "-n", "4"] : [];
         string[] command = ["-c", Script, log, .. priority, path, .. arguments];
         using Process process = Process.Start(new ProcessStartInfo("/bin/sh", command)
         {

@@ -4,7 +4,7 @@ namespace Cluster.Tests.Runner;
 internal static class JobQueue
 {
     // Each suite runs a test on every core, but most tests wait much of their time.
-    private const int MaxShared = 2;
+    private const int MaxShared = 4;
     private const int MaxCpuBound = 2;
 
     public static async Task RunAsync(IEnumerable<Job> jobs, Func<Job, Task> run)
@@ -28,10 +28,8 @@ internal static class JobQueue
         }
     }
 
-    private static bool Fits(Demand demand, IReadOnlyCollection<Demand> running) => demand switch
-    {
-        Demand.CpuBound => running.Count(other => other == demand) < MaxCpuBound,
-        Demand.Exclusive => running.All(other => other == Demand.CpuBound),
-        _ => !running.Contains(Demand.Exclusive) && running.Count(other => other == demand) < MaxShared,
-    };
+    private static bool Fits(Demand demand, IReadOnlyCollection<Demand> running) => demand == Demand.Exclusive
+        ? running.Count == 0
+        : !running.Contains(Demand.Exclusive)
+            && running.Count(other => other == demand) < (demand == Demand.CpuBound ? MaxCpuBound : MaxShared);
 }

@@ -9,6 +9,8 @@ internal sealed record Options
         usage: cluster-test [OPTIONS] quick|default|shipped|full FILTER PROGRAM... [-- XUNIT_OPTIONS]
           FILTER                a part of Namespace.Class.Method; empty for every test
           --part NAME           run only this part of the full tier
+          --passed FOLDER       record there each part that passes whole; without --part, skip the recorded ones
+          --changed FILE        run the suites of the paths in FILE, and others that they can affect while --limit allows
           --check PROGRAM       also run this program, as one test
           --phase NAME=SECONDS  a phase before the tests, for the summary
           --limit MINUTES       report it if all phases together take longer
@@ -25,6 +27,10 @@ internal sealed record Options
 
     public string? Part { get; init; }
 
+    public string? PassedFolder { get; init; }
+
+    public string? ChangesFile { get; init; }
+
     public string[] Checks { get; init; } = [];
 
     public (string Name, TimeSpan Took)[] Phases { get; init; } = [];
@@ -39,6 +45,8 @@ internal sealed record Options
     private Options? With(string[] arguments) => arguments switch
     {
         ["--part", string part, .. string[] rest] when Tables.Parts.Contains(part) => (this with { Part = part }).With(rest),
+        ["--passed", string folder, .. string[] rest] => (this with { PassedFolder = folder }).With(rest),
+        ["--changed", string file, .. string[] rest] => (this with { ChangesFile = file }).With(rest),
         ["--check", string check, .. string[] rest] => (this with { Checks = [.. Checks, check] }).With(rest),
         ["--results", string file, .. string[] rest] => (this with { ResultsFile = file }).With(rest),
         ["--limit", string text, .. string[] rest] when Number(text) is int minutes =>

@@ -45,20 +45,30 @@ if (queues.Count == 0)
 
 queues[0].Jobs.AddRange(options.Checks.Select(program => new Check(program)));
 
-// No package can supply what these tests need of the machine.
-string[] expectedSkips = ["no container can be booted here"];
-var report = new Report(Console.Out, Environment.GetEnvironmentVariable("CI") == "true" ? expectedSkips : null);
-List<(string, TimeSpan)> phases = [.. options.Phases];
+var report = new Report(Console.Out, failsSkips: Environment.GetEnvironmentVariable("CI") == "true");
+Changes? changes = options.ChangesFile is null ? null : new Changes(File.ReadAllLines(options.ChangesFile));
+List<(string Name, TimeSpan Took)> phases = [.. options.Phases];
 foreach ((string name, List<Job> jobs) in queues)
 {
-    await JobQueue.RunAsync(Tables.InStartingOrder(jobs), async job =>
+    string? passed = options.PassedFolder is null ? null : Path.Combine(options.PassedFolder, name);
+    if (options.Part is null && File.Exists(passed))
     {
-        long started = Stopwatch.GetTimestamp();
-        (List<TestResult> results, TimeSpan cpu) = await job.RunAsync();
-        report.Add(job, results, Stopwatch.GetElapsedTime(started), cpu);
-    });
+        report.LeaveOut(name, "passed before on this product code");
+        continue;
+    }
+
+    int unproven = report.Unproven;
+    await JobQueue.RunAsync(Tables.InStartingOrder(jobs).OrderBy(DistanceTo), RunAsync);
     phases.Add((name, Stopwatch.GetElapsedTime(began)));
     began = Stopwatch.GetTimestamp();
+    if (passed is not null && report.Unproven == unproven)
+    {
+        File.WriteAllText(passed, "");
+    }
+    else if (passed is not null)
+    {
+        File.Delete(passed);
+    }
 }
 
 if (options.ResultsFile is { } file)
@@ -67,3 +77,26 @@ if (options.ResultsFile is { } file)
 }
 
 return report.Finish(phases, options.Limit) ? 0 : 1;
+
+int? DistanceTo(Job job) => changes is not null && job is Suite suite ? changes.DistanceTo(suite) : 0;
+
+async Task RunAsync(Job job)
+{
+    // With half as much again, because a suite's time depends on those beside it.
+    TimeSpan ends = phases.Aggregate(Stopwatch.GetElapsedTime(began), (sum, phase) => sum + phase.Took)
+        + (Tables.DurationOf(job) * 1.5);
+    switch (DistanceTo(job))
+    {
+        case null:
+            report.LeaveOut(job.Name, "not built from what changed");
+            break;
+        case > 0 when ends > options.Limit:
+            report.LeaveOut(job.Name, "for lack of time, though the changes can affect them (--all runs them)");
+            break;
+        default:
+            long started = Stopwatch.GetTimestamp();
+            (List<TestResult> results, TimeSpan cpu) = await job.RunAsync();
+            report.Add(job, results, Stopwatch.GetElapsedTime(started), cpu);
+            break;
+    }
+}

@@ -2,13 +2,26 @@ namespace Cluster.Tests.Runner;
 
 /// <summary>Prints failures as soon as their job ends, and a summary whose last line is "N passed, N failed".</summary>
 /// <param name="output">Where to print.</param>
-/// <param name="expectedSkips">How the reasons of allowed skips begin; null if every skip is allowed.</param>
-internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedSkips)
+/// <param name="failsSkips">Whether a skip that could be avoided is a failure.</param>
+internal sealed class Report(TextWriter output, bool failsSkips)
 {
     private const int SlowestShown = 10;
 
     private readonly Lock _gate = new();
     private readonly List<TestResult> _results = [];
+    private readonly List<(string Name, string Reason)> _leftOut = [];
+
+    /// <summary>How many tests have failed so far, or were skipped for lack of something that can be installed.</summary>
+    public int Unproven => _results.Count(result => result.Outcome == Outcome.Failed || IsAvoidableSkip(result));
+
+    /// <summary>Notes for the summary that something does not run.</summary>
+    public void LeaveOut(string name, string reason)
+    {
+        lock (_gate)
+        {
+            _leftOut.Add((name, reason));
+        }
+    }
 
     public void Add(Job job, IEnumerable<TestResult> reported, TimeSpan took, TimeSpan cpu)
     {
@@ -22,7 +35,7 @@ internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedS
                 output.WriteLine("    " + result.Detail.TrimEnd().ReplaceLineEndings("\n    "));
             }
 
-            output.WriteLine($"{job.Name,-46}{took.TotalSeconds,5:0} s{cpu.TotalSeconds,5:0} s CPU  ({Counts(results)})");
+            output.WriteLine($"{job.Name,-62}{took.TotalSeconds,5:0} s{cpu.TotalSeconds,5:0} s CPU  ({Counts(results)})");
         }
     }
 
@@ -41,6 +54,11 @@ internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedS
             .OrderByDescending(test => test.Seconds).Take(SlowestShown))
         {
             output.WriteLine($"{seconds,8:0.0} s  {method}");
+        }
+
+        foreach (IGrouping<string, string> names in _leftOut.Order().GroupBy(left => left.Reason, left => left.Name))
+        {
+            output.WriteLine($"left out, {names.Key}: {string.Join(", ", names)}");
         }
 
         foreach ((string reason, int count) in _results.Where(result => result.Outcome == Outcome.Skipped)
@@ -76,10 +94,11 @@ internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedS
     }
 
     private TestResult FailUnexpectedSkip(TestResult result) =>
-        result.Outcome == Outcome.Skipped && !IsExpected(result.Detail)
+        failsSkips && IsAvoidableSkip(result)
             ? result with { Outcome = Outcome.Failed, Detail = $"skipped, which CI=true does not allow: {result.Detail}" }
             : result;
 
-    private bool IsExpected(string reason) =>
-        expectedSkips is null || expectedSkips.Any(start => reason.StartsWith(start, StringComparison.Ordinal));
+    // No package can supply what a container needs of the machine.
+    private static bool IsAvoidableSkip(TestResult result) => result.Outcome == Outcome.Skipped
+        && !result.Detail.StartsWith("no container can be booted here", StringComparison.Ordinal);
 }

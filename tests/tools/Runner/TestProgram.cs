@@ -9,6 +9,9 @@ namespace Cluster.Tests.Runner;
 /// <param name="options">xunit options for every call.</param>
 internal sealed class TestProgram(string path, IReadOnlyList<string> options)
 {
+    /// <summary>Its name, which is also that of its project.</summary>
+    public string Name => Path.GetFileName(path);
+
     /// <summary>All of its test methods.</summary>
     /// <exception cref="InvalidOperationException">The program did not list its tests.</exception>
     public async Task<List<TestMethod>> ListAsync()
