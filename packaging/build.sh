@@ -117,11 +117,12 @@ TEXT
 
 # Makes one folder for each package, from which both formats are packed.
 package_for_servers() {
-  local tree=$work/$arch/clusterd plugins=$work/$arch/clusterd-plugins wheel name
+  local tree=$work/$arch/clusterd plugins=$work/$arch/clusterd-plugins wheel name programs
   wheel=$(packaging/python.sh "$version" "$work" "$tree")
   packaging/programs.sh --arch "$arch" "$tree/usr/lib/clusterd" lockd cluster-dlmd clusterctl clusterd
   packaging/programs.sh --arch "$arch" "$plugins/usr/lib/clusterd" clusterd-plugins
-  packaging/sbom.sh --arch "$arch" "$version" {"$tree","$plugins"}/usr/lib/clusterd/* "$wheel" >"$work/sbom"
+  programs=({"$tree","$plugins"}/usr/lib/clusterd/*)
+  packaging/sbom.sh --arch "$arch" "$version" "${programs[@]}" "$wheel" >"$work/sbom" &
   add_files "$tree"
   add_man_pages "$tree"
   for name in clusterd clusterd-plugins; do
@@ -132,6 +133,7 @@ package_for_servers() {
   chmod 750 "$tree/etc/cluster"
   if wants debian; then pack_with packaging/deb.sh; fi
   if wants rpm; then pack_with packaging/rpm.sh; fi
+  wait $!
   cp "$work/sbom" "$out/clusterd_$version$suffix.cdx.json"
 }
 

@@ -23,13 +23,13 @@ declare -A projects=(
   [clusterd-plugins]=fencing-agents/PlugInHost/Cluster.Fencing.PlugInHost.csproj
 )
 
-# What is built here lies apart from the usual bin/ and obj/, which are for no particular platform. Stack traces name no folder of the builder's machine (PathMap).
+# What is built here lies apart from the usual bin/ and obj/, which are for no particular platform.
 run() {
-  local verb=$1 name=$2
+  local verb=$1 name=$2 kind=NativeProject
   shift 2
+  [ "$name" != clusterd-plugins ] || kind=BundledProject
   dotnet "$verb" "${projects[$name]}" -c Release -r "$runtime" "$@" --artifacts-path "$PWD/artifacts/programs$suffix" -nologo -v quiet \
-    -p:WithoutMutants=true -p:RunAnalyzers=false -p:EnableSourceLink=false "-p:PathMap=$PWD=/clusterd" \
-    >"$logs/$name" 2>&1 && return 0
+    -p:WithoutMutants=true "-p:$kind=$(basename "${projects[$name]}" .csproj)" >"$logs/$name" 2>&1 && return 0
   cat "$logs/$name" >&2
   echo "cluster: building $name failed" >&2
   if grep -qE 'error NU1(101|102|301)' "$logs/$name"; then exit 3; fi
@@ -61,13 +61,13 @@ for name in "$@"; do
     echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins" >&2
     exit 2
   elif [ "$name" = clusterd-plugins ]; then
-    ship "$name" --self-contained -p:PublishSingleFile=true
+    ship "$name" --self-contained
   else
     native+=("$name")
   fi
 done
 
-options=(-p:PublishAot=true)
+options=()
 if [ -n "$cross" ]; then
   require_cross_compiler
   export CLUSTER_CROSS=$cross

@@ -9,7 +9,7 @@ out=$(realpath "$1")
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-built=$PWD/artifacts/libraries
+built=$PWD/artifacts/programs
 version=$(dotnet msbuild membership/Client/Cluster.Client.csproj -getProperty:Version)
 
 quietly() {
@@ -80,9 +80,8 @@ TEXT
   ids+=("$id")
 }
 
-# The symbols hold the sources, and name no folder of the builder's machine.
-quietly dotnet build packaging/nuget/Libraries.slnf -c Release --artifacts-path "$built" \
-  -p:RunAnalyzers=false -p:EnableSourceLink=false -p:EmbedAllSources=true "-p:PathMap=$PWD=/clusterd"
+# The same build as the programs', so most of it is there already.
+quietly dotnet build packaging/nuget/Libraries.slnf -c Release --artifacts-path "$built" -p:WithoutMutants=true
 
 ids=()
 pack Cluster.Client "Membership, quorum and ordered events from this node's clusterd." "" \
