@@ -10,7 +10,7 @@ internal sealed class LockWriters
 
     private const string Writer = $$"""
         trap "" TERM
-        exec 3> {{ServerFiles.RecordPort}} 4<> <(:)
+        exec 3>> {{ServerFiles.RecordPort}} 4<> <(:)
         while [ -e {{Wanted}} ] && [ $SECONDS -lt 900 ]; do echo $HOSTNAME >&3; read -t 0.25 -u 4; done
         """;
 

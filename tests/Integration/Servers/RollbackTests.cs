@@ -31,7 +31,7 @@ public sealed class RollbackTests(DebianPackage package)
         ServerRoom.Require();
         string newer = await package.GetAsync();
         string older = await ReleasedPackage.GetAsync(ReleaseHistory.Latest);
-        await using ServerRoom room = await ServerRoom.StartAsync(3);
+        await using ServerRoom room = await ServerRoom.StartAsync(3, inContainers: true);
         ServerCluster cluster = new(room);
         try
         {

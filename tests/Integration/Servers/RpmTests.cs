@@ -19,7 +19,7 @@ public sealed class RpmTests(DebianPackage package)
     {
         Assert.SkipUnless(Programs.Installed("rpmbuild"), Programs.Missing("rpmbuild"));
         Assert.SkipWhen(RepositoryLayout.Packages is null, "there is no RPM; run './cluster test full Servers.RpmTests'");
-        await using ServerRoom room = await ServerRoom.StartAsync(1);
+        await using ServerRoom room = await ServerRoom.StartAsync(1, inContainers: true);
         Server server = room.Servers[0];
         await room.RunAsync($"""
             cp '{RepositoryLayout.Root}/tests/Integration/Servers/rpm-life.sh' host/

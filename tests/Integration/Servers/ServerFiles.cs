@@ -1,3 +1,4 @@
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Integration.Tests.Servers;
@@ -28,6 +29,16 @@ internal static class ServerFiles
         GuestImage.Missing("6.1") ?? (File.Exists(Path.Combine(GuestImage.Folder, "server.stamp"))
             ? null
             : $"{GuestImage.Folder} lacks the servers' image; './cluster guests' builds it, as root");
+
+    public static string ContainerScript => Path.Combine(RepositoryLayout.Root, "tests/Integration/Servers/server-container.sh");
+
+    /// <summary>Like <see cref="Boot"/>, on this machine's kernel.</summary>
+    public static string BootContainer(Server server, Guid machine, string networkNamespace) => $"""
+        #!/bin/bash
+        echo $$ > pgid.new && mv pgid.new pgid
+        exec nsenter --net='{networkNamespace}' '{ContainerScript}' boot {server.Number} {machine:N} '{networkNamespace}'
+
+        """;
 
     /// <summary>The script that the power switch runs in the server's folder. A reboot or a reset stays in its process.</summary>
     public static string Boot(Server server, Guid machine, string networkNamespace)

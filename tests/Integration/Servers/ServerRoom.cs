@@ -23,6 +23,7 @@ internal sealed class ServerRoom : IAsyncDisposable
     private readonly long _start = Stopwatch.GetTimestamp();
     private readonly NetworkNamespace _network = NetworkNamespace.Create("servers");
     private readonly List<IpmiSimProcess> _bmcs = [];
+    private bool _hasContainers;
 
     private ServerRoom(int count) => Servers = [.. Enumerable.Range(1, count).Select(number => new Server(this, number))];
 
@@ -41,11 +42,14 @@ internal sealed class ServerRoom : IAsyncDisposable
     }
 
     /// <summary>Switches the guests on. <see cref="Server.NextBootAsync"/> waits for each.</summary>
-    public static async Task<ServerRoom> StartAsync(int count)
+    /// <param name="count">How many.</param>
+    /// <param name="inContainers">Many times faster, but without a watchdog, shared disks or a reboot from within.</param>
+    public static async Task<ServerRoom> StartAsync(int count, bool inContainers = false)
     {
         Require();
+        Assert.SkipWhen(inContainers && !Programs.Installed("systemd-nspawn"), Programs.Missing("systemd-nspawn"));
         NamespaceLeftovers.Remove();
-        ServerRoom room = new(count);
+        ServerRoom room = new(count) { _hasContainers = inContainers };
         try
         {
             await room.BuildAsync();
@@ -108,6 +112,11 @@ internal sealed class ServerRoom : IAsyncDisposable
             await bmc.DisposeAsync();
         }
 
+        if (_hasContainers)
+        {
+            await TryRunAsync($"'{ServerFiles.ContainerScript}' remove");
+        }
+
         _network.Dispose();
         Directory.Delete(Folder, recursive: true);
     }
@@ -150,14 +159,22 @@ internal sealed class ServerRoom : IAsyncDisposable
     {
         var machine = Guid.NewGuid();
         string bmc = $"10.0.1.{server.Number}";
-        _network.Ip(
-            $"tuntap add {server.Name} mode tap", $"link set {server.Name} master switch up", $"address add {bmc}/24 dev switch");
+        _network.Ip($"address add {bmc}/24 dev switch");
         await RunAsync($"""
             install -D '{RepositoryLayout.Root}/api/DevCluster/power-switch.sh' {server.Name}/power-switch
             printf 'Host {server.Name}\n  HostName 10.0.0.{server.Number}\n' >> ssh_config
             cp --sparse=always '{ServerFiles.Disk}' {server.Name}/disk.img
             """);
-        ExecutableFile.Write(Path.Combine(server.Folder, "boot"), ServerFiles.Boot(server, machine, _network.Path));
+        if (_hasContainers)
+        {
+            server.Power.InstallMachine(ServerFiles.BootContainer(server, machine, _network.Path), namespacePath: null);
+        }
+        else
+        {
+            _network.Ip($"tuntap add {server.Name} mode tap", $"link set {server.Name} master switch up");
+            ExecutableFile.Write(Path.Combine(server.Folder, "boot"), ServerFiles.Boot(server, machine, _network.Path));
+        }
+
         IpmiSimOptions options = new()
         {
             Address = bmc,
