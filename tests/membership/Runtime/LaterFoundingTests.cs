@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Recovery;
 using Cluster.Runtime.Tests.Support;

@@ -5,12 +5,14 @@ namespace Cluster.Tests.Support;
 /// <summary>Waits for what must come to pass, so that timing does not decide a test.</summary>
 public static class Eventually
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
+    // A long wait asks less often, or the asking would take the CPU from what it waits for.
+    private const int MinPauseMs = 5;
+    private const int MaxPauseMs = 100;
 
     /// <summary>
-    /// How long a wait lasts at most: far beyond what a busy machine needs. 30 s; 90 s where <c>CI</c> is set, for others work on such machines too.
+    /// How long a wait lasts at most: far beyond what a busy machine needs.
     /// </summary>
-    public static TimeSpan Deadline { get; } = TimeSpan.FromSeconds(string.IsNullOrEmpty(Environment.GetEnvironmentVariable("CI")) ? 30 : 90);
+    public static TimeSpan Deadline { get; } = TimeSpan.FromSeconds(90);
 
     /// <summary>Returns when <paramref name="condition"/> holds; passes on what it throws.</summary>
     /// <param name="condition">Asked again and again.</param>
@@ -76,7 +78,9 @@ public static class Eventually
     }
 
     private static Task PauseAsync(long started, string what, Func<string>? detail) =>
-        Stopwatch.GetElapsedTime(started) < Deadline ? Task.Delay(s_pause) : throw InVain(what, detail);
+        Stopwatch.GetElapsedTime(started) is var waited && waited < Deadline
+            ? Task.Delay((int)Math.Clamp(waited.TotalMilliseconds / 10, MinPauseMs, MaxPauseMs))
+            : throw InVain(what, detail);
 
     private static WaitTimeoutException InVain(string what, Func<string>? detail)
     {
