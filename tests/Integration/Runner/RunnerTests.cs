@@ -57,6 +57,39 @@ public sealed class RunnerTests
         Assert.Matches("time: build 1 min 1 s, tests .*\nover the limit of 1 min by ", run.Output);
     }
 
+    [Theory]
+    [InlineData("tests/Integration/Runner/Specimens.cs", 0, null)]
+    [InlineData("tests/tools/Runner/Deleted.cs", 0, null)]
+    [InlineData("membership/Primitives/Deleted.cs", 60, null)]
+    [InlineData("membership/Primitives/Deleted.cs", 0, "for lack of time")]
+    [InlineData("Directory.Build.props", 60, null)]
+    [InlineData("tests/api/Page/Deleted.cs", 60, "not built from what changed")]
+    public async Task A_change_runs_what_it_can_affect_and_names_the_rest(string file, int minutes, string? leftOut)
+    {
+        using TemporaryFolder folder = new();
+        await File.WriteAllTextAsync(folder["changed"], file);
+
+        Run run = await RunAsync($"--changed {folder["changed"]} --limit {minutes} default", nameof(Specimens.Is_a_sample));
+
+        Assert.Equal(leftOut is null ? (0, "1 passed, 0 failed", 1) : (0, "0 passed, 0 failed", 0), run.Summary);
+        Assert.Equal(leftOut is not null, run.Output.Contains($"left out, {leftOut}", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_full_tier_skips_a_part_only_while_its_last_run_has_passed_whole()
+    {
+        using TemporaryFolder folder = new();
+
+        Assert.Equal(1, await RunsAsync(nameof(Specimens.Skips)));
+        Assert.Equal(1, await RunsAsync(nameof(Specimens.Is_a_sample)));
+        Assert.Equal(0, await RunsAsync(nameof(Specimens.Is_a_sample)));
+        Assert.Equal(1, await RunsAsync(nameof(Specimens.Fails_an_assertion), "--part clusters "));
+        Assert.Empty(Directory.GetFiles(folder.Path));
+
+        async Task<int> RunsAsync(string specimen, string part = "") =>
+            (await RunAsync($"--passed {folder.Path} {part}full", specimen)).Summary.Runs;
+    }
+
     private static async Task<Run> RunAsync(string optionsAndTier, string specimen, string ci = "")
     {
         using TemporaryFolder folder = new();
@@ -64,7 +97,7 @@ public sealed class RunnerTests
         ProcessResult result = await ProcessRunner.RunAsync(
             "env",
             [
-                $"CI={ci}", $"{Specimens.RunsVariable}={folder["runs"]}",
+                $"--chdir={RepositoryLayout.Root}", $"CI={ci}", $"{Specimens.RunsVariable}={folder["runs"]}",
                 RepositoryLayout.Program("tests/tools/Runner", "cluster-test"), .. optionsAndTier.Split(' '),
                 $"{nameof(Specimens)}.{specimen}",
                 Path.ChangeExtension(typeof(Specimens).Assembly.Location, null), "--", "-explicit", "only",

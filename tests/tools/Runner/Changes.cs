@@ -30,7 +30,7 @@ internal sealed partial class Changes
         for (int step = 0; reached.Length > 0; step++)
         {
             Array.ForEach(reached, project => _steps[project] = step);
-            reached = [.. _projects.Where(project => !_steps.ContainsKey(project) && ProjectsIn(project).Any(_steps.ContainsKey))];
+            reached = [.. _projects.Except(_steps.Keys).Where(project => ProjectsIn(project).Any(_steps.ContainsKey))];
         }
     }
 

@@ -13,7 +13,7 @@ internal static class JobQueue
         Dictionary<Task, Demand> running = [];
         while (waiting.Count + running.Count > 0)
         {
-            if (waiting.FindIndex(job => Fits(job.Demand, running.Values)) is >= 0 and var next)
+            if (waiting.FindIndex(job => Fits(job.Demand, [.. running.Values])) is >= 0 and var next)
             {
                 Job job = waiting[next];
                 waiting.RemoveAt(next);
@@ -28,7 +28,7 @@ internal static class JobQueue
         }
     }
 
-    private static bool Fits(Demand demand, IReadOnlyCollection<Demand> running) => demand == Demand.Exclusive
+    private static bool Fits(Demand demand, List<Demand> running) => demand == Demand.Exclusive
         ? running.Count == 0
         : !running.Contains(Demand.Exclusive)
             && running.Count(other => other == demand) < (demand == Demand.CpuBound ? MaxCpuBound : MaxShared);
