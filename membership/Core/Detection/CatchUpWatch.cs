@@ -9,6 +9,9 @@ namespace Cluster.Membership;
 /// </summary>
 internal sealed class CatchUpWatch(SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts)
 {
+    /// <summary>A start needs two at most. A daemon that resumes more often and asks for no lease keeps crashing.</summary>
+    private const int MaxResumptions = 4;
+
     private readonly NodeMap<Reader> _readers = new();
 
     /// <summary>Followers take note too, in case they come to lead.</summary>
@@ -23,6 +26,7 @@ internal sealed class CatchUpWatch(SettingsInForce settings, ClusterState state,
             Reader reader = _readers[node.Id] = new Reader(node.Incarnation, entry.Index);
             if (command.NodeResume is not null)
             {
+                contacts.Of(node.Id).Resumptions++;
                 NoteAlive(node.Id, reader, entry.Term, now);
             }
         }
@@ -60,6 +64,7 @@ internal sealed class CatchUpWatch(SettingsInForce settings, ClusterState state,
     private void NoteAlive(NodeId id, Reader reader, Term term, MonotonicTime now)
     {
         if (settings.Timing.Tolerance > TimeSpan.Zero
+            && contacts.Of(id).Resumptions <= MaxResumptions
             && log.Status is { IsLeader: true } status && status.Term == term
             && state.FindNode(id) is { Successor: null } node && node.Incarnation == reader.Incarnation)
         {

@@ -120,12 +120,15 @@ internal sealed class Contacts
         /// <summary>What the node gave as the cause of a silence that is not recorded yet.</summary>
         public SilenceCause Cause { get; set; }
 
+        /// <summary>How often a daemon has tried to resume the incarnation since its last request.</summary>
+        public int Resumptions { get; set; }
+
         public SuspicionReporter? Reporter { get; set; }
 
         public void Asked(SilenceCause cause, MonotonicTime now)
         {
             (LastHeard, AskedAt, AliveAt, Cause) = (now, now, now, cause == SilenceCause.Unknown ? Cause : cause);
-            ReachedIndirectlyFor = TimeSpan.Zero;
+            (ReachedIndirectlyFor, Resumptions) = (TimeSpan.Zero, 0);
         }
     }
 }

@@ -65,6 +65,23 @@ public sealed class CatchUpWatchTests
         Assert.Equal(NodeLifeState.Down, _driver.StateOf(2));
     }
 
+    [Fact]
+    public void One_that_keeps_crashing_after_an_announced_restart_is_declared_down()
+    {
+        _driver.Run(TimeSpan.FromSeconds(3), () => _driver.Hear(2, 3));
+        ulong incarnation = _driver.Node.State.FindNode(s_reader)!.Incarnation.Value;
+        _driver.Commit(new Command { NodeRestart = new NodeRestart { Node = 2, Incarnation = incarnation, GraceMs = 10_000 } });
+        Assert.True(_driver.Node.State.FindNode(s_reader)!.IsRestarting);
+
+        for (int crash = 0; crash < 12; crash++)
+        {
+            ResumeLate(0);
+            _driver.Node.Receive(Beat(5), _driver.Now);
+        }
+
+        Assert.Equal(NodeLifeState.Down, _driver.StateOf(2));
+    }
+
     private void CrashAndResume(uint resumptions)
     {
         _driver.Run(TimeSpan.FromSeconds(3), () => _driver.Hear(2, 3));
