@@ -80,7 +80,7 @@ internal sealed class AttemptPlanner(
             && level.Devices.Any(device => LostReservations.Registers(state, device)))
         {
             FenceLevel[] others = [.. usable.Where(other => other.Number != level.Number)];
-            return on || others.Length == 0 ? null : Next(operation, others, now, ownLife);
+            return on || others.Length == 0 || !grantor.KnowsMembers(now) ? null : Next(operation, others, now, ownLife);
         }
 
         AttemptAction action = on ? AttemptAction.SwitchOn : AttemptAction.SwitchOff;

@@ -39,6 +39,9 @@ internal sealed class LeaseGrantor(
     /// </summary>
     public bool MayFence(MonotonicTime now) => MayGrant(now) && (assembly.IsComplete || assembly.IsEverybodyThere);
 
+    /// <summary>Whether every running member has had the time to ask this leader for its lease.</summary>
+    public bool KnowsMembers(MonotonicTime now) => now - log.Status.LeaderSince >= settings.Timing.LeaseBound;
+
     /// <summary>Whether this life of a node is to have its lease prolonged.</summary>
     public bool Deserves(NodeRecord node, Incarnation incarnation)
     {

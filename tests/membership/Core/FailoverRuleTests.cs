@@ -68,6 +68,42 @@ public sealed class FailoverRuleTests
         Assert.Equal(moves, FailoverRules.OfWorkload([level]) is null);
     }
 
+    [Fact]
+    public void A_leader_that_is_cut_off_waits_for_a_member_before_it_skips_to_power()
+    {
+        StateDriver driver = new();
+        ClusterState state = driver.State;
+        Array.ForEach([1u, 2u, 3u], node => driver.Join(node));
+        ulong cut = driver.Fence(1).Id;
+        driver.Down(1);
+        Assert.True(driver.Start(cut, 1, 3).Accepted);
+        Assert.True(driver.End(cut, 1, true, Evidence.FabricCut).Accepted);
+        driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = FeatureLevels.Fencing } });
+        foreach ((int at, string name) in ((string[])["disk", "bmc"]).Index())
+        {
+            FenceDeviceConfig device = StateDriver.Device(name, "n2");
+            (device.Level, device.UnfencesAtJoin, device.OnRunsOnTarget) = (at + 1, at == 0, at == 0);
+            driver.Apply(new Command { DeviceConfigure = new DeviceConfigure { Device = device, Who = "ann" } });
+        }
+
+        driver.Down(2);
+        Assert.Equal(NodeLifeState.Fenced, state.FindNode("n1")!.State);
+        MembershipOptions options = new() { Self = new(1), Nodes = [], Nonce = 1, BootId = "b" };
+        (SettingsInForce settings, ScriptedLog engine, Contacts contacts) = (new(options, state), new(), new());
+        engine.Lead(default);
+        DutyLog log = new(options.Self, engine);
+        Assembly assembly = new(options, settings, state, log, contacts, new(options, settings, state), () => default, _ => true);
+        LeaseGrantor grantor = new(options.Self, settings, state, log, contacts, assembly, default);
+        AttemptPlanner planner = new(options.Self, options, settings, state, contacts, new(options, settings, state), grantor);
+        FenceOperation operation = state.OpenOperation(new(2), state.FindNode("n2")!.Incarnation)!;
+
+        Assert.Null(LevelAfter(TimeSpan.Zero));
+        Assert.Equal(2, LevelAfter(2 * settings.Timing.Lease));
+
+        int? LevelAfter(TimeSpan time) =>
+            planner.Next(operation, planner.LevelsFor(operation), engine.Status.LeaderSince + time, default)?.Level;
+    }
+
     private static string? Obstacle(NodeDriver driver, NodeRecord node) =>
         new FailoverForecast(driver.Node.State, driver.Node.Settings).ObstacleOf(node)?.Kind;
 
