@@ -48,7 +48,9 @@ public static class ServicePlacement
             return null;
         }
 
-        return Candidates(list, service).FirstOrDefault() is { } best
+        // While a copy may run elsewhere, no node could start it again.
+        return CopyBeside(service, holder) is null
+            && Candidates(list, service).FirstOrDefault() is { } best
             && (best == PendingMove(service)
                 || (definition.Spec.Failback == true && Preference(service, best) < Preference(service, holder)))
             ? best

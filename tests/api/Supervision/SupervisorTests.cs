@@ -299,6 +299,20 @@ public sealed class SupervisorTests
         Assert.Empty(_world.Fenced);
     }
 
+    [Fact]
+    public void A_service_is_not_stopped_for_a_node_on_which_a_leftover_would_keep_it_from_starting()
+    {
+        Begin(new ServiceSpec { Prefer = ["n1"], Failback = true });
+        N1.PowerOff();
+        AssertRunsOn("n2");
+        N1.Hidden[1] = N1.StopLeaks = true;
+
+        _world.Run(60_000);
+
+        Assert.DoesNotContain("n2 stop", TakeActions(), StringComparison.Ordinal);
+        Assert.Equal(("n2", "n1"), (_world.Web.Node, ServicePlacement.CopyBeside(_world.Web, "n2")));
+    }
+
     private void Begin(ServiceSpec policies)
     {
         _world.Define(policies);

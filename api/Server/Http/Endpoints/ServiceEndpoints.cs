@@ -187,6 +187,9 @@ internal static class ServiceEndpoints
         string? obstacle = target is null ? "no other node can run it"
             : host is null ? $"there is no node {Problems.Shown(target)}"
             : ServicePlacement.Objection(next, host) is { } objection ? $"{host.Name} {objection}"
+            : service.Reports.FirstOrDefault(report => report.Node != service.Node
+                && report is { Current: true, Condition.Phase: ServicePhase.Blocked }) is { } blocked
+                ? $"a copy on {blocked.Node} must be stopped first ({blocked.Condition.Problem})"
             : null;
         return obstacle is null ? target! : throw new ProblemException(
             ProblemKinds.WrongState, $"Service {service.Name} can't be moved: {obstacle}. Nothing was done.");
