@@ -41,7 +41,9 @@ internal static class FencingProjection
             WorstCaseMs = Ms(plan.WorstCase),
             PauseMs = Ms(plan.Pause),
             Readiness = obstacle is null ? Of(readiness.Readiness) : FenceReadiness.NotReady,
-            Because = DocumentMap.Optional(readiness.Because) ?? obstacle?.Reason,
+            Because = obstacle is null || Of(readiness.Readiness) == FenceReadiness.NotReady
+                ? DocumentMap.Optional(readiness.Because)
+                : obstacle.Reason,
         };
 
         Contract.FencePlanStep Step(Membership.FencePlanStep step) => new(
