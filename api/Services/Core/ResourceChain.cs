@@ -63,7 +63,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     }
 
     /// <returns>Whether the action counts as a failure.</returns>
-    public bool Take(int index, ResourceAction action, ResourceOutcome outcome, bool hasLeftover)
+    public bool Take(int index, ResourceAction action, ResourceOutcome outcome, bool hasLeftover, bool hasTimeLeft)
     {
         if (Mutants.IsOn(mutations, SupervisorMutations.IgnoreLeftover))
         {
@@ -78,7 +78,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
 
         if (action == ResourceAction.Stop || link.Mark == Mark.Unverified)
         {
-            return TakeStop(link, action == ResourceAction.Stop, outcome, hasLeftover);
+            return TakeStop(link, action == ResourceAction.Stop, outcome, hasLeftover, hasTimeLeft);
         }
 
         bool isRunning = outcome == ResourceOutcome.Success;
@@ -107,7 +107,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
             && _links.Count(each => each.Mark == Mark.Doubtful) == 1;
     }
 
-    private bool TakeStop(Link link, bool isStop, ResourceOutcome outcome, bool hasLeftover)
+    private bool TakeStop(Link link, bool isStop, ResourceOutcome outcome, bool hasLeftover, bool hasTimeLeft)
     {
         // An agent that refuses its parameters for every action has started nothing.
         bool hasPassed = outcome == (isStop ? ResourceOutcome.Success : ResourceOutcome.NotRunning)
@@ -126,7 +126,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         if (!hasPassed)
         {
             link.HasRun |= !isStop && outcome == ResourceOutcome.Success;
-            (link.Mark, link.IsBlocked) = (Mark.Doubtful, true);
+            (link.Mark, link.IsBlocked) = (Mark.Doubtful, link.IsBlocked || !hasTimeLeft);
         }
         else if (needsCheck)
         {

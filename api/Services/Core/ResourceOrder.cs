@@ -3,8 +3,8 @@ using Cluster.Api.Contract;
 namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>
-/// An action that the shell is to carry out and answer, once. It begins only after the service's previous action has ended, also
-/// if a former supervisor began that one.
+/// An action that the shell is to carry out and answer, once. It begins only after the service's previous action has ended or was
+/// killed, also if a former supervisor began that one. None succeeds while a killed start may still take effect.
 /// </summary>
 /// <param name="Service">The service's name.</param>
 /// <param name="Resource">What it acts on.</param>

@@ -25,10 +25,10 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
     /// <summary>What a start has lacked, such as a link or a disk just after a boot, may yet come.</summary>
     public TimeSpan StartPause => TimeSpan.FromSeconds(1 << Math.Min(Restarts, 5));
 
-    public string? Problem { get => Leftover ?? field; private set; }
+    public string? Problem { get => Obstacle ?? field; private set; }
 
     /// <summary>What a stop waits for. It is no failure: once it has gone, this node may run the service again.</summary>
-    public string? Leftover { get; set; }
+    public string? Obstacle { get; set; }
 
     public static string Describe(ResourceOrder order, ResourceResult result, bool isStopping)
     {

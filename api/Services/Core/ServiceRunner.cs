@@ -11,10 +11,12 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
 {
     /// <summary>Each candidate leaves this long to each better one, whose supervisor may hang.</summary>
     private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan s_stopRetry = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_stopRetry = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_blockedRetry = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_reportRetry = TimeSpan.FromMilliseconds(200);
 
     private readonly ServiceFailures _failures = new(mutations);
+    private readonly StopTimer _stopTimer = new(mutations);
     private ResourceChain? _chain;
     private ulong _revision;
     private ulong _heldRound;
@@ -28,6 +30,10 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
     private bool _hasReported;
     private bool _isConfirmed;
     private bool _asksForFence;
+
+    // Whether this process has started a resource, and whether one that it has only found stops neither here nor elsewhere.
+    private bool _hasStarted;
+    private bool _runsEverywhere;
 
     private int _nextCheck;
     private MonotonicTime? _freeSince;
@@ -63,6 +69,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
         _failures.Follow(service.Definition, reported, here.Now);
         _failures.Forgive(service, here.Now);
+        _stopTimer.Advance(here.Now);
         TakeResult(service, here, effects);
         if (_chain is null || _revision != service.Definition.Revision || (holds && !_knowsOfClaim))
         {
@@ -75,6 +82,8 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             ServicePhase phase = reported?.Revision == service.Definition.Revision ? reported.Phase : ServicePhase.Starting;
             _chain = new ResourceChain(service.Definition.Spec.Resources!.Count, holds ? phase : null, mutations);
             (_revision, _knowsOfClaim, _nextCheck) = (service.Definition.Revision, holds, 0);
+            (_hasStarted, _runsEverywhere, _stopAt) = (false, false, MonotonicTime.DistantPast);
+            _stopTimer.Reset();
         }
 
         ResourceChain chain = _chain;
@@ -82,7 +91,17 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         if (_action is null && (chain.NextProbe() ?? NextStep(chain, service, here, isWanted)) is { } step)
         {
             ServiceSpec spec = service.Definition.Spec;
-            var order = new ResourceOrder(service.Name, spec.Resources![step.Index], step.Action, spec.CheckEveryMs ?? 0)
+            ResourceSpec resource = spec.Resources![step.Index];
+            if (step.Action == ResourceAction.Stop)
+            {
+                _stopTimer.Start(resource);
+            }
+            else if (chain.IsVerifying(step.Index))
+            {
+                resource = StopTimer.ForProbe(resource);
+            }
+
+            var order = new ResourceOrder(service.Name, resource, step.Action, spec.CheckEveryMs ?? 0)
             {
                 Earlier = [.. spec.Resources.Take(step.Index)],
                 IsForeign = !holds && !ServicePlacement.Allows(service, here.Host.Name),
@@ -116,25 +135,34 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         ResourceOutcome outcome = isBlind ? ResourceOutcome.Failed
             : isStranger && result is { Outcome: not ResourceOutcome.Success, Leftover: null } ? ResourceOutcome.NotRunning
             : result.Outcome;
-        bool hasFailed = chain.Take(action.Index, action.Order.Action, outcome, result.Leftover is not null);
-        _failures.Leftover = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Leftover;
+        StopSetback? setback = isStopping ? _stopTimer.Take(action.Order.Action, result) : null;
+        bool hasTimeLeft = setback == StopSetback.HasTimeLeft;
+        bool hasFailed = chain.Take(action.Index, action.Order.Action, outcome, result.Leftover is not null, hasTimeLeft);
+        _failures.Obstacle = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Obstacle;
+        _hasStarted |= action.Order.Action == ResourceAction.Start;
+        _asksForFence = hasFailed && setback == StopSetback.Failed;
+        _runsEverywhere |= _asksForFence && !_hasStarted && ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
         if (hasFailed)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");
             bool isMissing = result is { WasCalled: false, Outcome: ResourceOutcome.Unusable };
-            if (isStopping && result.Leftover is not null)
+            if (hasTimeLeft || setback == StopSetback.Unconfirmed || (isStopping && result.Leftover is not null))
             {
-                _failures.Leftover = problem;
+                _failures.Obstacle = problem;
             }
             else
             {
                 _failures.Add(service.Definition, problem, isFinal: isStopping || isMissing);
             }
 
-            _stopAt = isStopping ? here.Now + s_stopRetry : _stopAt;
+            _stopAt = isStopping ? here.Now + (chain.IsBlocked ? s_blockedRetry : s_stopRetry) : _stopAt;
             _startAt = action.Order.Action == ResourceAction.Start ? here.Now + _failures.StartPause : _startAt;
-            _asksForFence |= isStopping && result.WasCalled;
+        }
+        else if (!chain.IsVerifying(action.Index))
+        {
+            _stopTimer.Reset();
+            _runsEverywhere = false;
         }
 
         _nextCheck = action.Order.Action == ResourceAction.Check && !isStopping ? (action.Index + 1) % chain.Count : 0;
@@ -166,7 +194,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             return (chain.Healthy, ResourceAction.Start);
         }
 
-        if (chain.IsBlocked && here.Now < _stopAt)
+        if (here.Now < _stopAt)
         {
             return null;
         }
@@ -231,6 +259,17 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         return _freeSince is { } since && here.Now >= since + (s_turn * rank);
     }
 
+    /// <summary>While another node has a copy too, the end of this one would not let the service start anywhere.</summary>
+    private bool IsFenceUseless(ServiceDocument service, Surroundings here)
+    {
+        if (Mutants.IsOn(mutations, SupervisorMutations.FenceForWhatRunsEverywhere))
+        {
+            return false;
+        }
+
+        return _runsEverywhere || ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
+    }
+
     private void Report(ResourceChain chain, ServiceDocument service, Surroundings here, bool isWanted, SupervisorEffects effects)
     {
         bool holds = service.Node == here.Host.Name;
@@ -257,7 +296,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             Restarts = keeps ? _failures.Restarts : 0,
             Problem = _failures.Problem,
         };
-        bool fences = _asksForFence && holds && chain.WarrantsFence
+        bool fences = _asksForFence && holds && chain.WarrantsFence && !IsFenceUseless(service, here)
             && service.Definition.Spec.OnStopFailure != StopFailurePolicy.Block;
         ServiceReportDocument? last = ServicePlacement.ReportOf(service, here.Host.Name);
         bool isKnown = _hasReported && last is { Current: true } && last.Condition == condition

@@ -16,4 +16,9 @@ public enum SupervisorMutations
     KeepServiceWhenDrained = 1 << 8,
     IgnoreLeftover = 1 << 9,
     FenceForLeftover = 1 << 10,
+    FenceAtFirstFailedStop = 1 << 11,
+    FenceForSlowProbe = 1 << 12,
+    FenceForUncalledStop = 1 << 13,
+    CountPauseAgainstStop = 1 << 14,
+    FenceForWhatRunsEverywhere = 1 << 15,
 }

@@ -23,8 +23,8 @@ internal sealed class ActionRecord(string path)
     public void End() => File.Delete(path);
 
     /// <summary>
-    /// Kills the process groups of the action and of its descendants, because su and runuser begin new ones. They must all end
-    /// before the next action begins.
+    /// Kills the process groups of the action and of its descendants, because su and runuser begin new ones. The record
+    /// names them until they have all ended.
     /// </summary>
     public void Kill(int process)
     {
@@ -42,8 +42,9 @@ internal sealed class ActionRecord(string path)
     }
 
     /// <summary>Waits until the recorded action has ended, and kills it at its deadline.</summary>
+    /// <param name="patience">How long killed processes may take to end; null for the default.</param>
     /// <returns>False if its processes remain, as in a mount that hangs.</returns>
-    public async Task<bool> SettleAsync()
+    public async Task<bool> SettleAsync(TimeSpan? patience = null)
     {
         while (Read() is [var process, not Killed and var start, var deadline] && Runs((int)Number(process), Number(start)))
         {
@@ -56,7 +57,7 @@ internal sealed class ActionRecord(string path)
         }
 
         long[] killed = Read() is [_, Killed, .. var groups] ? [.. groups.Select(Number)] : [];
-        MonotonicTime limit = BootTime.Now + s_killTimeout;
+        MonotonicTime limit = BootTime.Now + (patience ?? s_killTimeout);
         while (killed.Length > 0 && Processes().Any(each => killed.Contains(each.Stat.Group)))
         {
             if (BootTime.Now > limit)

@@ -18,6 +18,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     public const string ReasonPrefix = "ocf-exit-reason:";
 
     private const int MaxLoggedLines = 20;
+    private const string Unkillable = "an earlier action has timed out, and its processes can't be killed";
 
     /// <summary>
     /// Holds the program back until its process is recorded, and gives it a file for its output: a pipe would kill it, or the
@@ -26,6 +27,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     private const string Gate = "read -r _ && exec \"$@\" </dev/null >>\"$0\" 2>&1";
 
     private static readonly FileLimit s_output = new("an action's output", 4 << 20);
+    private static readonly TimeSpan s_moment = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Dictionary<string, string>> _lastSecrets = new();
     private readonly KernelCheck _kernel = new(programs, log);
@@ -34,11 +36,18 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     public async Task<ResourceResult> RunAsync(ResourceOrder order)
     {
         var record = new ActionRecord(Path.Combine(folder, $"{order.Service}.action"));
+
+        // For checks, and for a stop beside a killed action. They can start nothing, so once killed they hold nothing up.
+        var harmless = new ActionRecord(Path.Combine(folder, $"{order.Service}.harmless"));
+        bool isStop = order.Action == ResourceAction.Stop;
         try
         {
-            if (!await record.SettleAsync().ConfigureAwait(false))
+            await harmless.SettleAsync(TimeSpan.Zero).ConfigureAwait(false);
+            harmless.End();
+            bool isSettled = await record.SettleAsync(isStop ? s_moment : null).ConfigureAwait(false);
+            if (!isSettled && !isStop)
             {
-                return new(ResourceOutcome.TimedOut, "an earlier action has timed out, and its processes can't be killed");
+                return new(ResourceOutcome.TimedOut, Unkillable);
             }
 
             string[] command = programs.CommandOf(order);
@@ -48,14 +57,21 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             }
 
             MonotonicTime deadline = BootTime.Now + ResourcePrograms.TimeoutOf(order);
-            Task<ResourceResult> action = RunAsync(order, command, SecretsOf(order), record);
-            if (order.Action == ResourceAction.Stop)
+            bool isHarmless = !isSettled || order.Action is ResourceAction.Probe or ResourceAction.Check;
+            Task<ResourceResult> action = RunAsync(order, command, SecretsOf(order), isHarmless ? harmless : record);
+            if (isStop)
             {
                 await _kernel.AssistAsync(order, action).ConfigureAwait(false);
             }
 
             ResourceResult result = await action.ConfigureAwait(false);
-            if (order.Action == ResourceAction.Stop && result.Outcome == ResourceOutcome.Success)
+            if (!isSettled && result.Outcome is ResourceOutcome.Success or ResourceOutcome.Unusable)
+            {
+                // A start may take effect after this stop, so only a stop that begins after its end counts.
+                return new(ResourceOutcome.Failed, Unkillable);
+            }
+
+            if (isStop && result.Outcome == ResourceOutcome.Success)
             {
                 await _kernel.ClearAsync(order, deadline - BootTime.Now).ConfigureAwait(false);
             }
@@ -98,7 +114,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
 
         await child.FeedAsync("\n"u8.ToArray(), CancellationToken.None).ConfigureAwait(false);
-        bool hasExited = await child.ExitsWithinAsync(timeout, CancellationToken.None).ConfigureAwait(false);
+        bool hasExited = await ExitsInRunningTimeAsync(child, timeout).ConfigureAwait(false);
         if (hasExited)
         {
             record.End();
@@ -124,6 +140,15 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         string otherwise = !hasExited || child.ExitCode == 0 || outcome == ResourceOutcome.NotRunning ? ""
             : $"exit code {child.ExitCode}{(lines.Length == 0 ? "" : $", {lines[^1]}")}";
         return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise);
+    }
+
+    private static async Task<bool> ExitsInRunningTimeAsync(ChildProcess child, TimeSpan timeout)
+    {
+        using var over = new CancellationTokenSource();
+        Task<bool> exits = child.ExitsWithinAsync(Timeout.InfiniteTimeSpan, over.Token);
+        await Task.WhenAny(exits, RunningTime.DelayAsync(timeout, TimeProvider.System, over.Token)).ConfigureAwait(false);
+        await over.CancelAsync().ConfigureAwait(false);
+        return await exits.ConfigureAwait(false);
     }
 
     /// <summary>

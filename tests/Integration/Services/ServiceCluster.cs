@@ -99,6 +99,7 @@ internal sealed class ServiceCluster : IAsyncDisposable
                     start: [/bin/sh, '{script}', start, '{ServiceHost.Prefix}']
                     stop: [/bin/sh, '{script}', stop, '{ServiceHost.Prefix}']
                     check: [/bin/sh, '{script}', check, '{ServiceHost.Prefix}']
+                    stopTimeout: 8s
                 prefer: [n2, n3]
                 checkEvery: 500ms
                 {string.Join("\n    ", policies)}

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Contract;
@@ -129,6 +130,33 @@ public sealed class ResourceRunnerTests : IDisposable
         ResourceResult start = await RunAsync(s_toy with { StartTimeoutMs = 2000 }, ResourceAction.Start);
 
         Assert.Equal(ResourceOutcome.TimedOut, start.Outcome);
+        Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
+    }
+
+    [Theory]
+    [InlineData(ResourceAction.Check, ResourceOutcome.Success)]
+    [InlineData(ResourceAction.Start, ResourceOutcome.Failed)]
+    public async Task A_stop_is_called_beside_a_stuck_action_and_counts_unless_that_is_a_start(
+        ResourceAction action, ResourceOutcome outcome)
+    {
+        Agent("""[ "$1" = stop ] || exec sleep 600; touch stopped""");
+        await RunAsync(s_toy with { StartTimeoutMs = 200, CheckTimeoutMs = 200 }, action);
+
+        // A process that has got no signal stands in for one in uninterruptible I/O.
+        using Process stuck = Process.Start(new ProcessStartInfo("setsid", ["sh", "-c", "echo $$; exec cat"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        using StreamWriter input = stuck.StandardInput;
+        string record = File.Exists(_root["web.action"]) ? _root["web.action"] : _root["web.harmless"];
+        await File.AppendAllTextAsync(record, $" {await stuck.StandardOutput.ReadLineAsync()}");
+
+        Assert.Equal(outcome, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
+        Assert.True(File.Exists(_root["stopped"]));
+        Assert.Equal(outcome, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
+        input.Close();
+        await Eventually.Ends(stuck.WaitForExitAsync(), "the stuck process to end");
         Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
     }
 

@@ -48,6 +48,14 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>The next action's program can't be started, as for lack of memory.</summary>
     public bool FailsToSpawn { get; set; }
 
+    /// <summary>A check or probe times out unless it is given this long.</summary>
+    public long CheckNeedsMs { get; set; }
+
+    /// <summary>A stop uses its whole timeout, and stops nothing.</summary>
+    public bool StopHangs { get; set; }
+
+    public StopWitness Stops { get; set; } = new();
+
     public bool StartFails { get; set; }
 
     public bool StopFails { get; set; }
@@ -77,6 +85,14 @@ internal sealed class ServiceMachine(uint id)
         (PausedUntil, CutUntil, BusyUntil) = (0, 0, 0);
         Boot++;
     }
+
+    /// <summary>After how long an action is killed; null if it ends by itself.</summary>
+    public long? TimeoutOf(ResourceOrder order) => order.Action switch
+    {
+        ResourceAction.Start => null,
+        ResourceAction.Stop => StopHangs ? order.Resource.StopTimeoutMs : null,
+        _ => CheckNeedsMs > order.Resource.CheckTimeoutMs ? order.Resource.CheckTimeoutMs : null,
+    };
 
     public ResourceOutcome Act(int resource, ResourceAction action)
     {

@@ -19,6 +19,11 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.KeepServiceWhenDrained] = "stalls",
         [SupervisorMutations.IgnoreLeftover] = "runs twice",
         [SupervisorMutations.FenceForLeftover] = "disturbed",
+        [SupervisorMutations.FenceAtFirstFailedStop] = "needless fence",
+        [SupervisorMutations.FenceForSlowProbe] = "needless fence",
+        [SupervisorMutations.FenceForUncalledStop] = "needless fence",
+        [SupervisorMutations.CountPauseAgainstStop] = "needless fence",
+        [SupervisorMutations.FenceForWhatRunsEverywhere] = "needless fence",
     };
 
     public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];
@@ -37,12 +42,15 @@ public sealed class ServiceSimulationTests
     {
         SupervisorMutations mutant = Enum.Parse<SupervisorMutations>(name);
 
-        string? caught = Enumerable.Range(1, 150).SelectMany(seed => new ServiceStory(seed, mutant).Run())
+        string? caught = Enumerable.Range(1, 150).SelectMany(seed => Run(seed, mutant))
             .FirstOrDefault(violation => violation.StartsWith(s_checkers[mutant], StringComparison.Ordinal));
 
         Assert.NotNull(caught);
     }
 
+    private static List<string> Run(int seed, SupervisorMutations mutations) =>
+        [.. new ServiceStory(seed, mutations).Run(), .. new StopStory(seed, mutations).Run()];
+
     private static void AssertClean(int first, int count) => Assert.Empty(Enumerable.Range(first, count).SelectMany(
-        seed => new ServiceStory(seed, SupervisorMutations.None).Run().Take(1).Select(text => $"seed {seed}: {text}")));
+        seed => Run(seed, SupervisorMutations.None).Take(1).Select(text => $"seed {seed}: {text}")));
 }

@@ -9,10 +9,14 @@ namespace Cluster.Api.Planning.Tests;
 
 /// <summary>
 /// Three supervisors on the real replicated state, in virtual time. The log, the failure detector and the fence devices are
-/// models, because the membership's simulator checks the real ones. Every start is checked against all other machines.
+/// models, because the membership's simulator checks the real ones. Every start is checked against all other machines (S11),
+/// and every fence of a machine that answers against what its stops have done (L8).
 /// </summary>
 internal sealed class ServiceWorld
 {
+    public const int StopTimeoutMs = 8000;
+    public const int CheckTimeoutMs = 3000;
+
     private const int TickMs = 100;
     private const int ToleranceMs = 6000;
 
@@ -68,9 +72,10 @@ internal sealed class ServiceWorld
 
     public void Define(ServiceSpec policies)
     {
+        var timed = new ResourceSpec { StopTimeoutMs = StopTimeoutMs, CheckTimeoutMs = CheckTimeoutMs };
         ServiceSpec spec = ServiceRules.Normalized(policies with
         {
-            Resources = [new ResourceSpec { Name = "ip", Agent = "IPaddr2" }, new ResourceSpec { Name = "db", Agent = "pgsql" }],
+            Resources = [timed with { Name = "ip", Agent = "IPaddr2" }, timed with { Name = "db", Agent = "pgsql" }],
         });
         Assert.True(Apply(ServiceCommands.Define(View, "web", spec, "ada", isForced: false)!).Accepted);
     }
@@ -133,6 +138,7 @@ internal sealed class ServiceWorld
         CommandOutcome outcome = Apply(new Command { NodeJoin = join });
         Assert.True(outcome.Accepted, outcome.Detail);
         (machine.IsOn, machine.Incarnation, machine.SilentMs) = (true, outcome.Id, 0);
+        machine.Stops = new StopWitness();
         machine.Core = new Supervisor(_mutations);
     }
 
@@ -140,6 +146,7 @@ internal sealed class ServiceWorld
     private void Judge(ServiceMachine machine)
     {
         NodeRecord node = NodeOf(machine);
+        machine.Stops.Pass(TickMs, isPaused: Now < machine.PausedUntil);
         machine.SilentMs = Reaches(machine) || Now < NoQuorumUntil ? 0 : machine.SilentMs + TickMs;
         if (Now < NoQuorumUntil)
         {
@@ -149,6 +156,11 @@ internal sealed class ServiceWorld
         if (node.State == NodeLifeState.Up
             && (machine.SilentMs > ToleranceMs || _state.OpenOperation(node.Id, node.Incarnation) is not null))
         {
+            if (machine.SilentMs <= ToleranceMs && machine.Stops.LongestMs < StopTimeoutMs - TickMs)
+            {
+                Violations.Add($"needless fence: of {machine.Name} at {Now} ms, after {machine.Stops.LongestMs} ms of stops");
+            }
+
             Apply(new Command { NodeDown = new() { Node = machine.Id, Incarnation = machine.Incarnation, Reason = "silent" } });
             machine.SwitchAt = Now + Dice.Next(500, 6000);
         }
@@ -214,7 +226,9 @@ internal sealed class ServiceWorld
     private void Act(ServiceMachine machine, Supervisor core, ResourceOrder order)
     {
         int boot = machine.Boot;
-        machine.BusyUntil = Math.Max(Now, machine.BusyUntil) + machine.SlowMs + Dice.Next(1, 400);
+        long began = Now;
+        long? timeout = machine.TimeoutOf(order);
+        machine.BusyUntil = Math.Max(Now, machine.BusyUntil) + (timeout ?? machine.SlowMs) + Dice.Next(1, 400);
         After(machine.BusyUntil - Now, () =>
         {
             if (machine.Boot != boot)
@@ -223,7 +237,13 @@ internal sealed class ServiceWorld
             }
 
             int resource = order.Earlier.Count;
-            ResourceOutcome outcome = machine.Act(resource, order.Action);
+            ResourceOutcome outcome = timeout is null ? machine.Act(resource, order.Action) : ResourceOutcome.TimedOut;
+            bool wasCalled = !machine.LacksSecret && !machine.FailsToSpawn;
+            if (order.Action == ResourceAction.Stop && wasCalled)
+            {
+                machine.Stops.Called(outcome == ResourceOutcome.Success && !machine.Runs[resource], Now - began);
+            }
+
             if (order.Action is ResourceAction.Start or ResourceAction.Stop)
             {
                 Actions.Add($"{machine.Name} {(order.Action == ResourceAction.Start ? "start" : "stop")} {order.Resource.Name}");
@@ -231,10 +251,10 @@ internal sealed class ServiceWorld
 
             if (Machines.Count(each => each.RunsAny) > 1)
             {
-                Violations.Add($"runs twice: at {Now} ms, after {Actions[^1]}");
+                Violations.Add($"runs twice: at {Now} ms, after {Actions.LastOrDefault()}");
             }
 
-            core.Finished(order.Service, new ResourceResult(outcome, WasCalled: !machine.LacksSecret && !machine.FailsToSpawn)
+            core.Finished(order.Service, new ResourceResult(outcome, WasCalled: wasCalled)
             {
                 Leftover = order.Action == ResourceAction.Probe && machine.Hidden[resource] ? "a container has it" : null,
             });

@@ -120,6 +120,37 @@ public sealed class SupervisorTests
     }
 
     [Fact]
+    public void A_stop_that_works_within_its_timeout_is_no_failure_of_the_node()
+    {
+        Begin(new ServiceSpec());
+        N1.StopFails = true;
+
+        _world.Start("n3");
+        _world.Run(ServiceWorld.StopTimeoutMs / 2);
+
+        Assert.Equal(ServiceState.Stopping, _world.Web.State);
+        Assert.Equal("the stop of db failed", ServicePlacement.ReportOf(_world.Web, "n1")!.Condition.Problem);
+        N1.StopFails = false;
+        AssertRunsOn("n3");
+        Assert.Equal(0UL, ServicePlacement.ReportOf(_world.Web, "n1")!.Condition.FailedRound);
+        Assert.Empty(_world.Fenced);
+    }
+
+    [Fact]
+    public void A_stop_that_fails_for_the_next_supervisor_gets_the_node_fenced_too()
+    {
+        Begin(new ServiceSpec());
+        N1.StopFails = true;
+
+        _world.Start("n3");
+        _world.Run(ServiceWorld.StopTimeoutMs / 2);
+        _world.Kill(N1, 100);
+
+        AssertRunsOn("n3");
+        Assert.Equal("n1", Assert.Single(_world.Fenced));
+    }
+
+    [Fact]
     public void An_agent_whose_recurring_check_fails_after_a_stop_moves_without_a_fence()
     {
         Begin(new ServiceSpec());
