@@ -9,4 +9,7 @@ public sealed record ServiceReview(
 {
     /// <summary>The parameters by which the service's agents tell their resources apart. Absent before 0.9.0.</summary>
     public IReadOnlyList<UniqueParameter>? Unique { get; init; }
+
+    /// <summary>Whether an agent's own validation rules out a start on this node. The warnings give the reason.</summary>
+    public bool Rejected { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
@@ -44,6 +45,13 @@ internal static class ServiceCheck
             throw Invalid(name, [$"there is no node {stranger}; 'clusterctl nodes' lists them"]);
         }
 
+        (string Node, IPAddress Address)[] members =
+            HarmfulResources.HasAddress(spec) ? await MemberAddresses.ReadAsync(cluster, cancellation).ConfigureAwait(false) : [];
+        if (HarmfulResources.Of(spec, members).ToArray() is { Length: > 0 } harms)
+        {
+            throw Invalid(name, harms);
+        }
+
         RefuseShared(name, spec, list, []);
         string question = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
         ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
@@ -83,16 +91,34 @@ internal static class ServiceCheck
         UniqueParameter[] unique =
             [.. reviews.SelectMany(each => each.Review.Unique ?? []).DistinctBy(each => (each.Agent, each.Name))];
         RefuseShared(name, spec, list, unique);
+
+        // An agent may reject on a standby what it accepts on the holder, and one node is enough to run the service.
+        if (reviews.Count(each => each.Review.Rejected) == allowed.Count(host => host.Supervisor is not null))
+        {
+            throw Invalid(name, Merged(reviews, review => review.Warnings));
+        }
+
         warnings.AddRange(Merged(reviews, review => review.Warnings));
         warnings.AddRange(list.Hosts.Where(host => !host.Consents && host.Unavailable != ServiceProjection.Arbiter).Select(host =>
             $"{host.Name} {host.Unavailable}, so a first start does not wait for it to look for a running copy"));
         warnings.AddRange(allowed.Where(host => host.OnlyFabricFencing).Select(host =>
             $"if {host.Name} fails, the service waits until you confirm that it is off: each of its fence levels has a fabric "
             + "device, which leaves an address answering; add a level of power devices alone"));
-        IReadOnlyList<ResourceSpec> advised = reviews[0].Review.Resources;
         ResourceSpec[] resources =
-            [.. spec.Resources!.Select((each, at) => ServiceRules.WithTimeouts(each, advised.ElementAtOrDefault(at)))];
+            [.. spec.Resources!.Select((each, at) => ServiceRules.WithTimeouts(each, LongestAdvice(reviews, at)))];
         return (spec with { Resources = resources }, warnings.ToArray(), unique);
+    }
+
+    /// <summary>A unit or an agent may differ from node to node.</summary>
+    private static ResourceSpec LongestAdvice(List<(string Node, ServiceReview Review)> reviews, int resource)
+    {
+        ResourceSpec?[] advised = [.. reviews.Select(each => each.Review.Resources.ElementAtOrDefault(resource))];
+        return new ResourceSpec
+        {
+            StartTimeoutMs = advised.Max(each => each?.StartTimeoutMs),
+            StopTimeoutMs = advised.Max(each => each?.StopTimeoutMs),
+            CheckTimeoutMs = advised.Max(each => each?.CheckTimeoutMs),
+        };
     }
 
     private static void RefuseShared(string name, ServiceSpec spec, ServiceList list, UniqueParameter[] unique)

@@ -27,6 +27,8 @@ internal sealed class OcfMetadata
         _actions = [.. root.Elements("actions").Elements("action")];
     }
 
+    public bool Offers(string action) => Array.Exists(_actions, each => NameOf(each) == action);
+
     /// <summary>The resource with the advised timeouts where it has none.</summary>
     public ResourceSpec Advise(ResourceSpec resource) => resource with
     {

@@ -32,6 +32,17 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     private readonly ConcurrentDictionary<string, Dictionary<string, string>> _lastSecrets = new();
     private readonly KernelCheck _kernel = new(programs, log);
 
+    /// <summary>A program's output without its secrets.</summary>
+    public static string[] LinesOf(string text, Dictionary<string, string> secrets)
+    {
+        foreach (string secret in secrets.Values.OrderByDescending(value => value.Length))
+        {
+            text = text.Replace(secret, "***", StringComparison.Ordinal);
+        }
+
+        return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Words.Safe)];
+    }
+
     /// <summary>Every failure, also of the supervisor's own files, is a result.</summary>
     public async Task<ResourceResult> RunAsync(ResourceOrder order)
     {
@@ -125,7 +136,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             child.Kill();
         }
 
-        string[] lines = LinesOf(output, secrets);
+        string[] lines = LinesOf(TextOf(output), secrets);
         ResourceOutcome outcome = hasExited ? ResourcePrograms.OutcomeOf(order, child.ExitCode, lines) : ResourceOutcome.TimedOut;
         if (order.Action is ResourceAction.Start or ResourceAction.Stop
             || outcome is not (ResourceOutcome.Success or ResourceOutcome.NotRunning))
@@ -168,24 +179,16 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
     }
 
-    private static string[] LinesOf(string path, Dictionary<string, string> secrets)
+    private static string TextOf(string path)
     {
-        string text;
         try
         {
-            text = BoundedFile.ReadText(path, s_output);
+            return BoundedFile.ReadText(path, s_output);
         }
         catch (IOException)
         {
             // Output that is too long, or no text, does not make an action fail.
-            return [];
+            return "";
         }
-
-        foreach (string secret in secrets.Values.OrderByDescending(value => value.Length))
-        {
-            text = text.Replace(secret, "***", StringComparison.Ordinal);
-        }
-
-        return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Words.Safe)];
     }
 }

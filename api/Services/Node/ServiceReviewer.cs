@@ -6,7 +6,7 @@ using Cluster.Fencing;
 
 namespace Cluster.Api.Cli.Supervision;
 
-/// <summary>Answers whether this node could run a service. It starts nothing, and runs agents only for their metadata.</summary>
+/// <summary>Answers whether this node could run a service. It starts nothing.</summary>
 internal sealed class ServiceReviewer(ResourcePrograms programs)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
@@ -17,26 +17,29 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
     /// <summary>Answers a <see cref="ServiceSpec"/> with a <see cref="ServiceReview"/>, both as JSON.</summary>
     public string Answer(string question)
     {
-        ServiceSpec? spec = JsonSerializer.Deserialize(question, ApiJson.Default.ServiceSpec);
+        ResourceSpec[] resources = [.. JsonSerializer.Deserialize(question, ApiJson.Default.ServiceSpec)?.Resources ?? []];
 
         // The client library calls this on the thread pool, and has no asynchronous form.
-        ServiceReview[] parts = Task.WhenAll((spec?.Resources ?? []).Select(ReviewAsync)).GetAwaiter().GetResult();
+        ServiceReview[] parts =
+            Task.WhenAll(resources.Select((each, at) => ReviewAsync(each, resources[..at]))).GetAwaiter().GetResult();
         var review = new ServiceReview(
             [.. parts.SelectMany(part => part.Errors)],
             [.. parts.SelectMany(part => part.Warnings)],
             [.. parts.SelectMany(part => part.Resources)])
         {
             Unique = [.. parts.SelectMany(part => part.Unique ?? []).Distinct()],
+            Rejected = parts.Any(part => part.Rejected),
         };
         return JsonSerializer.Serialize(review, ApiJson.Default.ServiceReview);
     }
 
-    private async Task<ServiceReview> ReviewAsync(ResourceSpec resource)
+    private async Task<ServiceReview> ReviewAsync(ResourceSpec resource, ResourceSpec[] earlier)
     {
         List<string> errors = [];
         List<string> warnings = [];
         ResourceSpec advised = resource;
         UniqueParameter[]? unique = null;
+        bool isRejected = false;
         try
         {
             if (resource.Agent is { } agent)
@@ -45,10 +48,13 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
                 metadata?.Judge(resource, errors, warnings);
                 advised = metadata?.Advise(resource) ?? resource;
                 unique = metadata?.UniqueOf(agent);
+                isRejected = errors.Count == 0 && metadata?.Offers(AgentValidation.Verb) == true
+                    && await AgentValidation.RejectsAsync(advised, earlier, programs, warnings).ConfigureAwait(false);
             }
             else if (resource.Unit is { } unit)
             {
-                await UnitReview.JudgeAsync(unit, programs, errors, warnings).ConfigureAwait(false);
+                SystemdUnit? loaded = await UnitReview.JudgeAsync(unit, programs, errors, warnings).ConfigureAwait(false);
+                advised = loaded is null ? resource : UnitReview.Advise(loaded, resource);
             }
             else
             {
@@ -69,6 +75,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
             [advised])
         {
             Unique = unique,
+            Rejected = isRejected,
         };
     }
 

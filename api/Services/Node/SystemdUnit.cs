@@ -4,7 +4,8 @@ namespace Cluster.Api.Cli.Supervision;
 internal sealed class SystemdUnit(string name, string text)
 {
     private const string Properties = "--property=Id,LoadState,UnitFileState,FragmentPath,ActiveState,Job,ControlGroup,Type,"
-        + "ExecStart,ExecStop,ExecStopPost,KillMode,SendSIGKILL,ConsistsOf,BoundBy,PropagatesStopTo,PartOf,Wants,Requires";
+        + "ExecStart,ExecStop,ExecStopPost,KillMode,SendSIGKILL,ConsistsOf,BoundBy,PropagatesStopTo,PartOf,Wants,Requires,"
+        + "ExecStartPre,ExecStartPost,TimeoutStartUSec,TimeoutStopUSec";
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 

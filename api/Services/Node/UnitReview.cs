@@ -1,16 +1,32 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+
 namespace Cluster.Api.Cli.Supervision;
 
 /// <summary>Judges whether a systemd unit can be a resource on this node.</summary>
 internal static class UnitReview
 {
-    public static async Task JudgeAsync(string name, ResourcePrograms programs, List<string> errors, List<string> warnings)
+    private const long MarginMs = 10_000;
+
+    /// <summary>The resource with timeouts that outlast the unit's own, where it has none.</summary>
+    public static ResourceSpec Advise(SystemdUnit unit, ResourceSpec resource) => resource with
+    {
+        StartTimeoutMs = resource.StartTimeoutMs ?? TimeoutOf(unit, "TimeoutStartUSec", "ExecStartPre", "ExecStartPost"),
+        StopTimeoutMs = resource.StopTimeoutMs ?? TimeoutOf(unit, "TimeoutStopUSec", "ExecStop", "ExecStopPost"),
+    };
+
+    /// <returns>The unit; null if it can't be loaded.</returns>
+    public static async Task<SystemdUnit?> JudgeAsync(
+        string name, ResourcePrograms programs, List<string> errors, List<string> warnings)
     {
         if (await SystemdUnit.ReadAsync([name], programs).ConfigureAwait(false) is not [var unit]
             || unit["LoadState"] != "loaded")
         {
             errors.Add($"systemd can't load the unit {name}; check the name, or leave the node out of 'nodes'");
+            return null;
         }
-        else if (!StopsItsMembers(unit) && MembersOf(unit) is { } members)
+
+        if (!StopsItsMembers(unit) && MembersOf(unit) is { } members)
         {
             errors.Add($"{name} only groups other units, and stays active when they fail; name {members} instead");
         }
@@ -30,6 +46,23 @@ internal static class UnitReview
         {
             warnings.Add($"{name} has KillMode={unit["KillMode"]}; the supervisor ends the processes that its stop leaves");
         }
+
+        return unit;
+    }
+
+    /// <summary>
+    /// systemd grants its timeout to the main process, and anew to each command before and after it. A short one does not lower
+    /// the default, because the job also waits for other units.
+    /// </summary>
+    private static long? TimeoutOf(SystemdUnit unit, string property, string before, string after)
+    {
+        int steps = 1 + $"{unit[before]}\n{unit[after]}".Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
+
+        // What is no duration here is "infinity", or is written in weeks.
+        long each = (long)(DurationText.Parse(unit[property])?.TotalMilliseconds ?? ServiceRules.MaxMs);
+        return unit[property].Length == 0
+            ? null
+            : Math.Clamp((each * steps) + MarginMs, ServiceRules.DefaultTimeoutMs, ServiceRules.MaxMs);
     }
 
     /// <summary>Such a target is safe, because a stop waits for its parts.</summary>

@@ -8,9 +8,11 @@ public static class ServiceRules
 {
     public const int MaxRestarts = 100;
 
+    internal const long MaxMs = 24 * 3600 * 1000;
+    internal const long DefaultTimeoutMs = 100_000;
+
     private const int MaxResources = 32;
     private const long MinMs = 100;
-    private const long MaxMs = 24 * 3600 * 1000;
 
     /// <summary>The faults of a service, each with the key that it is about, and its resource's index or -1.</summary>
     public static IEnumerable<(int Resource, string Key, string Problem)> Faults(ServiceSpec spec)
@@ -69,8 +71,8 @@ public static class ServiceRules
     /// <summary>Fills in the timeouts that are not given. The last defaults outlast those of systemd's units.</summary>
     public static ResourceSpec WithTimeouts(ResourceSpec resource, ResourceSpec? advised) => resource with
     {
-        StartTimeoutMs = resource.StartTimeoutMs ?? advised?.StartTimeoutMs ?? 100_000,
-        StopTimeoutMs = resource.StopTimeoutMs ?? advised?.StopTimeoutMs ?? 100_000,
+        StartTimeoutMs = resource.StartTimeoutMs ?? advised?.StartTimeoutMs ?? DefaultTimeoutMs,
+        StopTimeoutMs = resource.StopTimeoutMs ?? advised?.StopTimeoutMs ?? DefaultTimeoutMs,
         CheckTimeoutMs = resource.CheckTimeoutMs ?? advised?.CheckTimeoutMs ?? 20_000,
     };
 

@@ -37,7 +37,7 @@ public static class SharedResources
             ? address.ToString()
         : value;
 
-    private static string? AddressOf(ResourceSpec resource) =>
+    internal static string? AddressOf(ResourceSpec resource) =>
         ServiceRules.SplitAgent(resource.Agent ?? "")?.Type is "IPaddr" or "IPaddr2" or "IPv6addr"
             ? Value(resource, "ip") ?? Value(resource, "ipv6addr")
             : null;

@@ -221,6 +221,53 @@ public sealed class ResourceRunnerTests : IDisposable
         Assert.True(review.Resources is [{ StartTimeoutMs: 500, StopTimeoutMs: 120_000, CheckTimeoutMs: null }]);
     }
 
+    [Theory]
+    [InlineData(false, 0, "fine", false, false)]
+    [InlineData(false, 3, "usage", false, false)]
+    [InlineData(false, 6, "wrong $OCF_RESKEY_pin", true, true)]
+    [InlineData(false, 1, "no route", true, false)]
+    [InlineData(false, 5, "couldn't find command: /usr/bin/db", true, true)]
+    [InlineData(true, 6, "no folder /srv/db/data", false, false)]
+    [InlineData(true, 5, "couldn't find command: /srv/db/bin/db", false, false)]
+    [InlineData(true, 5, "couldn't find command: /usr/bin/db", true, false)]
+    public void An_agent_validates_what_needs_no_earlier_resource(bool isOnDisk, int code, string text, bool warns, bool rejects)
+    {
+        _root.Secret("pin", "hunter2\n");
+        Agent($"""
+            [ $1 = meta-data ] && exec echo '<resource-agent><parameters><parameter name="pin"/></parameters>
+                <actions><action name="validate-all"/></actions></resource-agent>'
+            echo "ocf-exit-reason:{text}" >&2; exit {code}
+            """);
+        var disk = new ResourceSpec { Name = "disk", Agent = "Filesystem", Parameters = Map("directory", "/srv/db") };
+        ResourceSpec toy = s_toy with { Secrets = Map("pin", "file:pin") };
+
+        ServiceReview review = isOnDisk ? Review(disk, toy) : Review(toy);
+
+        Assert.Equal((warns, rejects), (review.Warnings.Count > 0, review.Rejected));
+        Assert.DoesNotContain("toy:", string.Join('\n', review.Errors), StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", string.Join('\n', review.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'TimeoutStartUSec=2min 30s' TimeoutStopUSec=5s", 160_000, 100_000)]
+    [InlineData("TimeoutStartUSec=infinity TimeoutStopUSec=1h ExecStop=save", 86_400_000, 7_210_000)]
+    public void A_unit_gets_its_own_timeouts_unless_others_are_given(string properties, long start, long stop)
+    {
+        _root.Script("systemctl", $"#!/bin/sh\nprintf '%s\\n' LoadState=loaded {properties}\n");
+        var unit = new ResourceSpec { Name = "db", Unit = "db" };
+
+        ServiceReview review = Review(unit, unit with { StopTimeoutMs = 500 });
+
+        Assert.Equal(unit with { StartTimeoutMs = start, StopTimeoutMs = stop }, review.Resources[0]);
+        Assert.Equal(unit with { StartTimeoutMs = start, StopTimeoutMs = 500 }, review.Resources[1]);
+    }
+
+    private ServiceReview Review(params ResourceSpec[] resources)
+    {
+        string question = JsonSerializer.Serialize(new ServiceSpec { Resources = resources }, ApiJson.Default.ServiceSpec);
+        return JsonSerializer.Deserialize(new ServiceReviewer(Local).Answer(question), ApiJson.Default.ServiceReview)!;
+    }
+
     private static Dictionary<string, string> Map(string key, string value) => new() { [key] = value };
 
     private void Agent(string script) => _root.Script("resource.d/heartbeat/Toy", $"#!/bin/sh\ncd \"$OCF_ROOT\"\n{script}\n");

@@ -49,6 +49,40 @@ public sealed class ServiceCommandTests : IDisposable
     }
 
     [Theory]
+    [InlineData("IPaddr2", "ip: 192.0.2.3", "the cluster reaches n3 at its address")]
+    [InlineData("IPv6addr", "ipv6addr: '2001:DB8::03/64'", "the cluster reaches n3 at its address")]
+    [InlineData("IPaddr2", "ip: 192.0.2.3, network_namespace: blue", "web was created")]
+    [InlineData("IPaddr2", "ip: 192.0.2.300", "its address is malformed")]
+    [InlineData("IPaddr2", "ip: 192.0.2", "its address is malformed")]
+    [InlineData("IPaddr2", "ip: 192.0.2.10/24", "its address is malformed")]
+    [InlineData("Filesystem", "directory: /usr/", "one that the system needs")]
+    [InlineData("Filesystem", "directory: /var/lib/db", "web was created")]
+    public async Task What_is_known_to_be_wrong_is_refused(string agent, string parameters, string answer)
+    {
+        _cluster.Nodes[2] = _cluster.Nodes[2] with { Addresses = ["192.0.2.3:7100", "[2001:db8::3]:7100"] };
+        _cluster.Supervise("n1");
+        string file = _folder["web.yaml"];
+        await File.WriteAllTextAsync(
+            file, $"services:\n  web:\n    resources: [{{ agent: {agent}, parameters: {{ {parameters} }} }}]\n");
+
+        Assert.Contains(answer, (await RunAsync("apply", "-f", file, "--who", "ada")).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    public async Task A_service_is_refused_if_its_agent_rejects_it_on_every_node(int rejecting, int code)
+    {
+        _cluster.Supervise("n1", "n2");
+        int asked = 0;
+        _cluster.OnInspect = (_, _) => Interlocked.Increment(ref asked) <= rejecting
+            ? """{"errors":[],"warnings":["IPaddr2: no such interface"],"resources":[],"rejected":true}"""
+            : """{"errors":[],"warnings":[],"resources":[]}""";
+
+        Assert.Equal(code, (await ApplyAsync("ip: 192.0.2.10", "--dry-run")).Code);
+    }
+
+    [Theory]
     [InlineData("monitor_password", "hunter2")]
     [InlineData("pwd", "hunter2")]
     [InlineData("options", "user=ada,password=hunter2")]
@@ -130,7 +164,14 @@ public sealed class ServiceCommandTests : IDisposable
     {
         var programs = new ResourcePrograms("/usr/lib/ocf", new SecretSource(_folder.Path), _ => null);
         Assert.SkipUnless(File.Exists(programs.PathOf(agent)), $"{agent} is not installed");
-        var reviewer = new ServiceReviewer(programs);
+
+        // Only the metadata is real, because this machine lacks what the agents would validate.
+        var copies = new ResourcePrograms(_folder.Path, new SecretSource(_folder.Path), _ => null);
+        Directory.CreateDirectory(Path.GetDirectoryName(copies.PathOf(agent))!);
+        _folder.Script(
+            Path.GetRelativePath(_folder.Path, copies.PathOf(agent)),
+            $"#!/bin/sh\n[ $1 != meta-data ] || OCF_ROOT=/usr/lib/ocf {programs.PathOf(agent)} meta-data\n");
+        var reviewer = new ServiceReviewer(copies);
         _cluster.Supervise("n1");
         _cluster.OnInspect = (_, question) => reviewer.Answer(question);
         string first = $"  a: {{ resources: [{{ name: a, agent: '{agent}', parameters: {{ {one} }} }}] }}\n";

@@ -1,0 +1,81 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Linux;
+
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary>
+/// Calls an agent's <c>validate-all</c>. Agents assume that the earlier resources run: pgsql looks for its data folder, and Route
+/// for its source address. So of a resource that may need an earlier one, only a missing program is reported.
+/// </summary>
+internal static class AgentValidation
+{
+    public const string Verb = "validate-all";
+
+    private const int WrongArguments = 2;
+    private const int Unimplemented = 3;
+    private const int Misconfigured = 6;
+
+    /// <summary>What the agents' common function <c>check_binary</c> prints before the name.</summary>
+    private const string MissingProgram = "couldn't find command: ";
+
+    /// <summary>The daemon waits twice as long for the whole review.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
+
+    /// <returns>Whether the resource surely can't start on this node. A warning then gives the reason.</returns>
+    public static async Task<bool> RejectsAsync(
+        ResourceSpec resource, ResourceSpec[] earlier, ResourcePrograms programs, List<string> warnings)
+    {
+        Dictionary<string, string> secrets = programs.SecretsOf(resource);
+        if (await CallAsync(resource, secrets, programs).ConfigureAwait(false) is not { } result
+            || result.ExitCode is 0 or Unimplemented)
+        {
+            return false;
+        }
+
+        string[] lines = ResourceRunner.LinesOf($"{result.Output}\n{result.Error}", secrets);
+        string? missing = Array.Find(lines, line => line.Contains(MissingProgram, StringComparison.Ordinal));
+        bool standsAlone = earlier.All(each => SharedResources.AddressOf(resource) is not null && MakesNoInterface(each));
+        if (standsAlone || (missing is not null && !earlier.Any(each => MayHold(each, missing))))
+        {
+            string reason = (missing ?? string.Join("; ", lines.TakeLast(2)))
+                .Replace(ResourceRunner.ReasonPrefix, "", StringComparison.Ordinal);
+            string detail = reason.Length == 0 ? "" : $": {string.Concat(reason.Take(300)).TrimEnd('.')}";
+            warnings.Add($"the agent's {Verb} fails with exit code {result.ExitCode}{detail}");
+        }
+
+        // Other codes stand for what may yet come, such as a route, a disk or a file.
+        return standsAlone && (missing is not null || result.ExitCode is WrongArguments or Misconfigured);
+    }
+
+    private static bool MakesNoInterface(ResourceSpec resource) =>
+        ServiceRules.SplitAgent(resource.Agent ?? "")?.Type is "Filesystem" or "LVM-activate" or "IPaddr2";
+
+    private static bool MayHold(ResourceSpec resource, string missing) =>
+        resource.Parameters?.GetValueOrDefault("directory") is { } folder
+        && missing.Contains($"{MissingProgram}{folder.TrimEnd('/')}/", StringComparison.Ordinal);
+
+    /// <returns>Null without an answer in time, which says nothing about the definition.</returns>
+    private static async Task<(int ExitCode, string Output, string Error)?> CallAsync(
+        ResourceSpec resource, Dictionary<string, string> secrets, ResourcePrograms programs)
+    {
+        var order = new ResourceOrder(Verb, resource, ResourceAction.Start, 0);
+        var start = new ProcessStartInfo(programs.PathOf(resource.Agent!), Verb) { WorkingDirectory = "/" };
+        start.Environment.Clear();
+        foreach ((string name, string value) in programs.VariablesOf(order, secrets))
+        {
+            start.Environment[name] = value;
+        }
+
+        try
+        {
+            return await ChildProcess.RunAsync(start, "", s_timeout, killTree: true).ConfigureAwait(false);
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
+    }
+}
