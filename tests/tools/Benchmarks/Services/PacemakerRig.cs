@@ -48,24 +48,23 @@ internal sealed class PacemakerRig(CancellationToken cancellation) : ServiceRig(
 
     protected override Task<int> FormAsync() => SettleAsync(started: Nodes);
 
-    protected override Task<int> PlaceAsync(int holder)
+    protected override Task<int> PlaceAsync(int holder, RigResource resource)
     {
+        string parameters = string.Concat(resource.Parameters.Select(
+            each => $"<nvpair id='bench-{each.Name}' name='{each.Name}' value='{each.Value}'/>"));
         Run("add", $"""
             <configuration>
               <resources>
-                <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
-                  <instance_attributes id="address-parameters">
-                    <nvpair id="address-ip" name="ip" value="{Address}"/>
-                    <nvpair id="address-netmask" name="cidr_netmask" value="24"/>
-                  </instance_attributes>
+                <primitive id="bench" class="ocf" provider="heartbeat" type="{resource.Agent}">
+                  <instance_attributes id="bench-parameters">{parameters}</instance_attributes>
                   <operations>
-                    <op id="address-monitor" name="monitor" interval="10s" timeout="20s"/>
-                    <op id="address-start" name="start" interval="0s" timeout="20s"/>
-                    <op id="address-stop" name="stop" interval="0s" timeout="20s"/>
+                    <op id="bench-monitor" name="monitor" interval="{resource.CheckEvery}s" timeout="{resource.CheckTimeout}s"/>
+                    <op id="bench-start" name="start" interval="0s" timeout="{resource.StopTimeout}s"/>
+                    <op id="bench-stop" name="stop" interval="0s" timeout="{resource.StopTimeout}s"/>
                   </operations>
                 </primitive>
               </resources>
-              <constraints><rsc_location id="prefer" rsc="address" node="n{holder}" score="100"/></constraints>
+              <constraints><rsc_location id="prefer" rsc="bench" node="n{holder}" score="100"/></constraints>
             </configuration>
             """);
         return SettleAsync(started: Nodes + 1);

@@ -19,10 +19,10 @@ internal abstract class ServiceRig(CancellationToken cancellation)
     /// <summary>Starts the cluster and the address, and fails the node that holds it.</summary>
     public async Task<FailoverRound> MeasureAsync(bool isHang, bool onLeader)
     {
-        await BootAsync();
+        await BootAsync(mounts: null);
         int leader = await FormAsync();
         int holder = onLeader ? leader : (leader % Nodes) + 1;
-        leader = await PlaceAsync(holder);
+        leader = await PlaceAsync(holder, RigResource.Address);
         PowerSwitch power = Machines.Nodes[holder - 1].Power;
         using AddressProbe probe = new(Network, holder, () => power.Done.Contains("off"));
         await UntilAsync("the address to answer from its first node", () => probe.AllHeardHolder);
@@ -46,29 +46,47 @@ internal abstract class ServiceRig(CancellationToken cancellation)
         return round;
     }
 
+    /// <summary>Starts the cluster and a service on a follower, and disturbs that service.</summary>
+    public async Task<DisturbedRow> DisturbAsync(string system, string disturbance, int checkTimeout)
+    {
+        DisturbedWriter writer = new(Folder, checkTimeout);
+        await BootAsync(writer.Prepare());
+        int holder = (await FormAsync() % Nodes) + 1;
+        await PlaceAsync(holder, writer.Resource);
+        string home = Machines.Nodes[holder - 1].Folder;
+        await UntilAsync("the service to write on its node", () => writer.Served > 0 && File.Exists($"{home}/running"));
+
+        Task<(double DownSeconds, bool Recovered)> watch = writer.WatchAsync();
+        await writer.DisturbAsync(disturbance, home);
+        (double down, bool recovered) = await watch;
+        KeepsFolder = !recovered;
+        int powerOffs = Machines.Nodes.Count(node => node.Power.Done.Contains("off"));
+        return new DisturbedRow(system, disturbance, powerOffs, Math.Round(down, 1), recovered);
+    }
+
     /// <summary>Writes the files that the nodes need, and returns the shell commands that run a node in its folder.</summary>
     protected abstract string Prepare();
 
     /// <summary>Waits until all nodes could take the address and could be fenced, and returns the leader.</summary>
     protected abstract Task<int> FormAsync();
 
-    /// <summary>Defines the address with a preferred node, waits until it runs, and returns the leader.</summary>
-    protected abstract Task<int> PlaceAsync(int holder);
+    /// <summary>Defines the resource with a preferred node, waits until it runs, and returns the leader.</summary>
+    protected abstract Task<int> PlaceAsync(int holder, RigResource resource);
 
     protected override Task EndAsync() => Machines?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    private async Task BootAsync()
+    private async Task BootAsync(string? mounts)
     {
         // A real machine boots for longer than a failover takes, so a fenced node has power again but stays silent.
         string script = Path.Combine(Folder, "node.sh");
-        await File.WriteAllTextAsync(script, $"mkdir booted || exec sleep infinity\n{Prepare()}\n", Cancellation);
+        await File.WriteAllTextAsync(script, $"mkdir booted || exec sleep infinity\n{mounts}\n{Prepare()}\n", Cancellation);
         LocalClusterOptions options = new()
         {
             Folder = Folder,
             Network = Network,
             NodeCount = Nodes,
             WithLockd = false,
-            DaemonCommand = _ => $"bash '{script}'",
+            DaemonCommand = _ => mounts is null ? $"bash '{script}'" : $"unshare --mount bash '{script}'",
         };
         Machines = await LocalCluster.StartAsync(options, Cancellation);
     }

@@ -54,7 +54,11 @@ internal static class ServicesBenchmark
         };
         report.Method.AddRange(s_method);
         Console.Write(DetectionText.Head(report.Machine, withPacemaker ? $"{report.Corosync}, {pacemaker}" : null));
-        Console.WriteLine("system    fault      median ms   worst ms   each, with the failed node's role");
+        if (options.Faults.Length > 0)
+        {
+            Console.WriteLine("system    fault      median ms   worst ms   each, with the failed node's role");
+        }
+
         foreach (string fault in options.Faults)
         {
             foreach (string system in options.Systems)
@@ -66,7 +70,8 @@ internal static class ServicesBenchmark
             }
         }
 
-        bool isSound = Judge(report);
+        bool isSound = options.Faults.Length == 0 || Judge(report);
+        isSound &= options.Disturbances.Length == 0 || await DisturbAsync(options, report);
         Console.Write(DetectionText.Tail(report.Verdicts, report.Method));
         if (options.JsonFile is { } file)
         {
@@ -76,14 +81,44 @@ internal static class ServicesBenchmark
         return isSound ? 0 : 1;
     }
 
+    private static ServiceRig NewRig(string system) =>
+        system == ServicesOptions.Ours ? new SupervisorRig(CancellationToken.None) : new PacemakerRig(CancellationToken.None);
+
+    /// <returns>Whether our service ran again after each disturbance.</returns>
+    private static async Task<bool> DisturbAsync(ServicesOptions options, ServicesReport report)
+    {
+        report.Method.Add("disturbances: in place of IPaddr2, both run one agent that writes to a disk, with the same timeouts");
+        Console.WriteLine("system    disturbance    power-offs   s without the service");
+        foreach (string disturbance in options.Disturbances)
+        {
+            foreach (string system in options.Systems)
+            {
+                await using ServiceRig rig = NewRig(system);
+                DisturbedRow row = await rig.DisturbAsync(system, disturbance, checkTimeout: options.Quick ? 2 : 4);
+                report.Disturbances.Add(row);
+                string note = row.Recovered ? "" : $"   it stayed down; logs are in {rig.Folder}";
+                Console.WriteLine(Inv($"{system,-9} {disturbance,-14} {row.PowerOffs,10} {row.DownSeconds,23:0.0}{note}"));
+            }
+
+            if (report.Disturbances.FindAll(each => each.Disturbance == disturbance) is [var ours, var theirs])
+            {
+                report.Verdicts.Add(new Verdict(
+                    $"{disturbance} -> machines powered off",
+                    "no more than with Pacemaker",
+                    Inv($"{ours.PowerOffs} and {theirs.PowerOffs}"),
+                    ours.PowerOffs <= theirs.PowerOffs));
+            }
+        }
+
+        return report.Disturbances.TrueForAll(each => each.Recovered || each.System != ServicesOptions.Ours);
+    }
+
     private static async Task<ServicesRow> MeasureAsync(string system, string fault, int count)
     {
         List<FailoverRound> rounds = [];
         for (int round = 0; round < count; round++)
         {
-            await using ServiceRig rig = system == ServicesOptions.Ours
-                ? new SupervisorRig(CancellationToken.None)
-                : new PacemakerRig(CancellationToken.None);
+            await using ServiceRig rig = NewRig(system);
             rounds.Add(await rig.MeasureAsync(isHang: fault == ServicesOptions.Hang, onLeader: round % 2 == 1));
             if (rig.KeepsFolder)
             {

@@ -13,17 +13,28 @@ internal sealed record ServicesOptions
         usage: ./cluster bench services [--json FILE] [--quick] [--rounds N] [--only PART,PART]
 
           From the failure of a node until its floating address answers from another: three nodes in network namespaces,
-          beside Pacemaker with the same agent and BMCs, both with their defaults. Takes about five minutes. Needs root.
+          beside Pacemaker with the same agent and BMCs, both with their defaults. Then a table of disturbances of a
+          service: the machines that each system powers off, and the seconds without the service. Needs root.
 
           --json FILE        write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
-          --quick            one round; the numbers mean nothing
+          --quick            one round, and disturbances of half the length; the numbers mean nothing
           --rounds N         failovers of each kind (default 3); every second one fails the leader
-          --only PART,...    only these parts: cluster, pacemaker, power-off, hang
+          --only PART,...    only these parts: cluster, pacemaker, power-off, hang, disturbances, or of those:
+                             stalled-disk, slow-checks, overload, failing-stop, failing-start
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
         """;
 
-    private static readonly string[] s_parts = [Ours, Theirs, PowerOff, Hang];
+    private const string AllDisturbances = "disturbances";
+
+    private static readonly string[] s_disturbances =
+    [
+        DisturbedWriter.StalledDisk, DisturbedWriter.SlowChecks, DisturbedWriter.Overload, DisturbedWriter.FailingStop,
+        DisturbedWriter.FailingStart,
+    ];
+
+    private static readonly string[] s_rows = [PowerOff, Hang, AllDisturbances, .. s_disturbances];
+    private static readonly string[] s_parts = [Ours, Theirs, .. s_rows];
 
     public string? JsonFile { get; init; }
 
@@ -37,7 +48,10 @@ internal sealed record ServicesOptions
 
     public string[] Systems => Chosen(Ours, Theirs);
 
-    public string[] Faults => Chosen(PowerOff, Hang);
+    public string[] Faults => [.. Chosen(s_rows).Where(row => row is PowerOff or Hang)];
+
+    public string[] Disturbances =>
+        [.. s_disturbances.Where(each => Chosen(s_rows).Any(row => row == each || row == AllDisturbances))];
 
     /// <exception cref="FormatException">The command line is not understood.</exception>
     public static ServicesOptions Parse(IReadOnlyList<string> args)

@@ -22,6 +22,8 @@ internal sealed class ServicesReport
 
     public List<ServicesRow> Failovers { get; } = [];
 
+    public List<DisturbedRow> Disturbances { get; } = [];
+
     public List<Verdict> Verdicts { get; } = [];
 }
 
@@ -44,6 +46,14 @@ internal sealed record ServicesRow(string System, string Fault, IReadOnlyList<Fa
 /// <param name="Exclusive">The address never answered from two nodes.</param>
 /// <param name="Fenced">The failed node was off before that answer, and was then rebooted through its BMC.</param>
 internal sealed record FailoverRound(double Ms, string Holder, bool Exclusive, bool Fenced);
+
+/// <summary>One disturbance of a service, in a new cluster.</summary>
+/// <param name="System"><c>cluster</c> or <c>pacemaker</c>.</param>
+/// <param name="Disturbance">Its name, as for <c>--only</c>.</param>
+/// <param name="PowerOffs">The machines that were switched off.</param>
+/// <param name="DownSeconds">The time without the service.</param>
+/// <param name="Recovered">The service ran again in the end.</param>
+internal sealed record DisturbedRow(string System, string Disturbance, int PowerOffs, double DownSeconds, bool Recovered);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

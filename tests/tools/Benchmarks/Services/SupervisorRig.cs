@@ -24,18 +24,21 @@ internal sealed class SupervisorRig(CancellationToken cancellation) : ServiceRig
         return await SettleAsync(running: 0);
     }
 
-    protected override async Task<int> PlaceAsync(int holder)
+    protected override async Task<int> PlaceAsync(int holder, RigResource resource)
     {
+        string parameters = "{ " + string.Join(", ", resource.Parameters.Select(each => $"{each.Name}: {each.Value}")) + " }";
         string file = Path.Combine(Folder, "services.yaml");
         string services = $"""
             services:
-              address:
+              bench:
                 prefer: [{Machines.Nodes[holder - 1].Name}]
+                checkEvery: {resource.CheckEvery}s
                 resources:
-                  - agent: IPaddr2
-                    parameters:
-                      ip: {Address}
-                      cidr_netmask: 24
+                  - agent: {resource.Agent}
+                    parameters: {parameters}
+                    checkTimeout: {resource.CheckTimeout}s
+                    startTimeout: {resource.StopTimeout}s
+                    stopTimeout: {resource.StopTimeout}s
 
             """;
         await File.WriteAllTextAsync(file, services, Cancellation);
