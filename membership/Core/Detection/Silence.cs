@@ -2,15 +2,9 @@ using Cluster.Consensus;
 
 namespace Cluster.Membership;
 
-/// <summary>
-/// How long one incarnation has been silent, and the debt of its former silences. The debt is a leaky bucket: a silence that
-/// outlasts the lease adds its length, and other time repays twice its own. The unit is the tolerance, so that a change of the
-/// setting makes no node a flapping one.
-/// </summary>
+/// <summary>How long one incarnation has been silent, and its <see cref="SilenceDebt"/>.</summary>
 internal sealed class Silence(Incarnation incarnation, SettingsInForce settings, MembershipOptions options)
 {
-    public const double MaxDebt = 4;
-    public const double RepaymentRate = 2;
     private const double Thousand = 1000;
 
     private Term? _tenure;
@@ -32,7 +26,7 @@ internal sealed class Silence(Incarnation incarnation, SettingsInForce settings,
     public TimeSpan Tolerance { get; private set; }
 
     /// <summary>The silence that would fill the bucket.</summary>
-    public TimeSpan Credit => Math.Max(MaxDebt - _debt, 0) * Tolerance;
+    public TimeSpan Credit => Math.Max(SilenceDebt.Max - _debt, 0) * Tolerance;
 
     /// <summary>As it was last judged.</summary>
     public SilenceAllowance Allowance { get; set; }
@@ -103,7 +97,7 @@ internal sealed class Silence(Incarnation incarnation, SettingsInForce settings,
 
     private void End(MonotonicTime at)
     {
-        bool isOwed = Length > settings.Timing.LeaseBound && Allowance.Kind is AllowanceKind.Tolerance or AllowanceKind.Flapping;
+        bool isOwed = SilenceDebt.IsOwed(Length, Allowance.Kind, settings.Timing);
         if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.TolerateFlapping))
         {
             isOwed = false;
@@ -115,9 +109,7 @@ internal sealed class Silence(Incarnation incarnation, SettingsInForce settings,
             heard = TimeSpan.Zero;
         }
 
-        _debt = Tolerance <= TimeSpan.Zero ? 0
-            : isOwed ? _debt + Math.Min(Length / Tolerance, 1)
-            : Math.Max(_debt - (RepaymentRate * (heard / Tolerance)), 0);
+        _debt = SilenceDebt.After(_debt, isOwed ? Length : heard, isOwed, Tolerance);
         (_inherited, Counted, _endedAt, Tolerance) = (TimeSpan.Zero, TimeSpan.Zero, at, settings.Timing.Tolerance);
     }
 }

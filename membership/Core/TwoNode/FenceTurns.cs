@@ -39,7 +39,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
         : timing.LeaseBound;
 
     /// <summary>After both nodes have had their turn at a flapping peer, the favoured one has the next.</summary>
-    public static double Wrap(double debt) => debt < Silence.MaxDebt + FlappingRound ? debt : debt - FlappingRound;
+    public static double Wrap(double debt) => debt < SilenceDebt.Max + FlappingRound ? debt : debt - FlappingRound;
 
     /// <param name="isLeader">Whether this node leads.</param>
     /// <param name="confirmedAt">The peer knows of all commits that this node knew of before this moment.</param>
@@ -96,8 +96,9 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     {
         TimeSpan turn = isFirst ? TimeSpan.Zero : Delay;
         TimeSpan last = _doubt is { } doubt ? RoundUp(doubt.Longest + (2 * Delay)) : _applied + (2 * Delay);
-        bool isWanted = state.OpenOperation(peer.Id, peer.Incarnation) is not null;
-        bool isRestarting = peer.IsRestarting && !isWanted;
+        AllowanceKind allowance = SilenceAllowance.Of(peer, state, settings.Timing.Tolerance).Kind;
+        bool isWanted = allowance == AllowanceKind.Fence;
+        bool isRestarting = allowance == AllowanceKind.Restart;
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.IgnoreGrace))
         {
             isRestarting = false;
@@ -108,7 +109,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
             return (isRestarting ? Max(peer.RestartGrace, last) : last) + turn;
         }
 
-        bool isFlapping = HasTolerance && silence.Debt >= Silence.MaxDebt;
+        bool isFlapping = HasTolerance && silence.Debt >= SilenceDebt.Max;
         if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.TolerateFlapping))
         {
             isFlapping = false;
@@ -116,7 +117,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
         if (isFlapping)
         {
-            bool hasTurn = silence.Debt - Silence.MaxDebt - (isFirst ? 0 : FlappingRound / 2) is >= 0 and < FlappingTurn;
+            bool hasTurn = silence.Debt - SilenceDebt.Max - (isFirst ? 0 : FlappingRound / 2) is >= 0 and < FlappingTurn;
             return hasTurn ? TimeSpan.Zero : isFirst ? last : _applied + turn;
         }
 

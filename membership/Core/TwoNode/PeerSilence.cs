@@ -5,7 +5,7 @@ namespace Cluster.Membership;
 
 /// <summary>
 /// Measures the silences of the other of two nodes, which no leader can while they last. It keeps their debt by the rule of
-/// <see cref="Silence"/>, and records each as a near miss once the two can commit again.
+/// <see cref="SilenceDebt"/>, and records each as a near miss once the two can commit again.
 /// </summary>
 internal sealed class PeerSilence(NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts)
 {
@@ -40,9 +40,8 @@ internal sealed class PeerSilence(NodeId self, SettingsInForce settings, Cluster
             return;
         }
 
-        bool isOwed = counted > timing.Lease && peer is { IsRestarting: false, IsMaintained: false };
-        double share = counted / timing.Tolerance;
-        Debt = isOwed ? FenceTurns.Wrap(Debt + Math.Min(share, 1)) : Math.Max(Debt - (Silence.RepaymentRate * share), 0);
+        bool isOwed = SilenceDebt.IsOwed(counted, SilenceAllowance.Of(peer, state, timing.Tolerance).Kind, timing);
+        Debt = FenceTurns.Wrap(SilenceDebt.After(Debt, counted, isOwed, timing.Tolerance));
         if (length > timing.LeaseBound && !peer.IsRestarting && !(_survived?.Length > length)
             && (counted > length / 2 ? peer : state.FindNode(self)) is { } silent)
         {

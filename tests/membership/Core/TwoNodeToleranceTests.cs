@@ -109,6 +109,29 @@ public sealed class TwoNodeToleranceTests
         Assert.All(rig.Orders, each => Assert.True(each.By != rig[node] && each.At > 24));
     }
 
+    [Theory]
+    [InlineData(5.5, 1, 1, false)]
+    [InlineData(9, 1, 1, true)]
+    [InlineData(3, 3, 14, false)]
+    [InlineData(3, 0.3, 14, true)]
+    public void Two_nodes_and_three_tolerate_the_same_silences(double silent, double runs, int rounds, bool isTooMuch)
+    {
+        for (int size = 2; size <= 3; size++)
+        {
+            var rig = new FencingRig(size);
+            int node = size == 2 || rig.Cluster.Leader != rig[2] ? 2 : 3;
+            for (int round = 0; round < rounds && !IsGivenUp(); round++)
+            {
+                rig.Disturb(rig[node], silent);
+                rig.Run(runs);
+            }
+
+            Assert.Equal((size, isTooMuch), (size, IsGivenUp()));
+
+            bool IsGivenUp() => rig.Orders.Count > 0 || rig[1].Node.State.Operations.Count > 0;
+        }
+    }
+
     [Fact]
     public void Over_a_flapping_link_the_two_never_act_in_the_same_silence()
     {
