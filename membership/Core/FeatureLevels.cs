@@ -100,6 +100,9 @@ public static class FeatureLevels
     /// <summary>What came with release 0.9.0. An operator may hold a cluster below it for as long as they like.</summary>
     public const uint Rollback = 13;
 
+    /// <summary>Fences of running nodes are limited too, and can be held (L8). Came with the same release.</summary>
+    public const uint Gate = Rollback;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = Rollback;
 

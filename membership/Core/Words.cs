@@ -33,6 +33,11 @@ public static class Words
         HoldCause.Attempts => "attempts",
         HoldCause.TwoNode => "two-node",
         HoldCause.Kubelet => "kubelet",
+        HoldCause.Repeat => "repeat",
+        HoldCause.Maintenance => "maintenance",
+        HoldCause.Busy => "busy",
+        HoldCause.NoDevice => "no-device",
+        HoldCause.Reboots => "reboots",
         _ => "",
     };
 

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
@@ -59,7 +60,7 @@ internal sealed class CutWatch(
             foreach (CutLink link in due.Where(link => link.Group.IsKernelHeld).DistinctBy(link => link.Loser.Node))
             {
                 string reason = $"in lock space {link.Group.KernelLockSpace}, its kernel is cut off from {link.Peer.NodeName}";
-                penalties.Fence(link.Loser, reason, now);
+                penalties.Fence(FenceCause.Cut, link.Group, link.Loser, reason, now);
             }
         }
     }

@@ -76,6 +76,15 @@ public enum ToleranceMutations : long
     /// <summary>Count each of one node's fences against the other nodes (breaks L2).</summary>
     ChargeRepeatsToOthers = 1L << 41,
 
+    /// <summary>Fence one running node after the other for a lock space that does not recover (breaks L8).</summary>
+    FenceAgainForOneCause = 1L << 35,
+
+    /// <summary>Apply the window only to silent nodes (breaks L8).</summary>
+    RunningNodesSkipWindow = 1L << 36,
+
+    /// <summary>End the lease of a running node whose fence is held (breaks L8).</summary>
+    HeldFenceEndsLease = 1L << 37,
+
     /// <summary>Release the workload of a machine that was only cut off (breaks S10).</summary>
     ReleaseOnAnyEvidence = 1L << 44,
 

@@ -60,7 +60,7 @@ internal sealed class FenceGovernor(
     /// <param name="now">The time.</param>
     public bool Allows(FenceOperation operation, bool canGoOnWithout, MonotonicTime now)
     {
-        (HoldCause cause, string detail) = CauseOf(operation, canGoOnWithout, now);
+        (HoldCause cause, string detail) = Judge(operation, !canGoOnWithout && !guard.Allows(operation.Node, now));
         if (cause is not (HoldCause.Quorum or HoldCause.TwoNode))
         {
             _postponed.Remove(operation.Id.Value);
@@ -127,56 +127,23 @@ internal sealed class FenceGovernor(
     /// <summary>
     /// Whether the next attempt of an operation has to wait whoever leads. The window then passes only while one leader sees it pass: no new one can tell how long it has counted.
     /// </summary>
-    public bool WaitsUnderAnybody(FenceOperation operation) => CauseUnderAnybody(operation).Cause != HoldCause.None;
+    public bool WaitsUnderAnybody(FenceOperation operation) => Judge(operation, costsQuorum: false).Hold != HoldCause.None;
 
-    private (HoldCause Cause, string Detail) CauseOf(FenceOperation operation, bool canGoOnWithout, MonotonicTime now)
+    private GateVerdict Judge(FenceOperation operation, bool costsQuorum)
     {
-        (HoldCause Cause, string Detail) any = CauseUnderAnybody(operation);
-        bool costsQuorum = any.Cause == HoldCause.None && !canGoOnWithout && !guard.Allows(operation.Node, now);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.FenceTheMajority))
         {
             costsQuorum = false;
         }
 
-        if (costsQuorum)
+        GateObservations seen = new()
         {
-            bool isTwo = log.Configuration.Voters.Length == 2;
-            return (
-                isTwo ? HoldCause.TwoNode : HoldCause.Quorum,
-                $"without {operation.NodeName} fewer than {state.VotesNeeded} of {state.VotesTotal} votes would be up; bring another voter back");
-        }
-
-        return any;
-    }
-
-    private (HoldCause Cause, string Detail) CauseUnderAnybody(FenceOperation operation)
-    {
-        FencePolicy policy = state.Settings.Values.Fencing;
-        int failures = FailuresOf(operation);
-        bool isLimited = state.FeatureLevel >= FeatureLevels.Fencing && policy.AttemptsMax > 0;
-        if (Mutants.IsOn(options.Mutations, MembershipMutations.IgnoreAttemptsMax))
-        {
-            isLimited = false;
-        }
-
-        if (isLimited && failures >= policy.AttemptsMax)
-        {
-            return (HoldCause.Attempts, $"{failures} attempts have failed; after {policy.AttemptsMax}, an operator must decide");
-        }
-
-        if (KubeletOf(operation) == KubeletVerdict.Running)
-        {
-            return (HoldCause.Kubelet, $"the kubelet of {operation.NodeName} answers, so its machine has not failed");
-        }
-
-        // What this node did by its own intent, and is about to record, has begun to act already.
-        int begun = state.FencesAgainst(operation.Node) + (standoff.IsAboutToCount ? 1 : 0);
-        if (FenceHolds.IsGoverned(operation) && state.IsFull(begun))
-        {
-            return (HoldCause.Window, $"{begun} operations started within {policy.Window.TotalSeconds:0.###} s, which is the limit for automatic fencing");
-        }
-
-        return (HoldCause.None, "");
+            Failures = FailuresOf(operation),
+            KubeletAnswers = KubeletOf(operation) == KubeletVerdict.Running,
+            HasUnrecordedFence = standoff.IsAboutToCount,
+            CostsQuorum = costsQuorum,
+        };
+        return state.Gate.JudgeAttempt(state.FindNode(operation.Node)!, operation, seen);
     }
 
     private KubeletVerdict KubeletOf(FenceOperation operation) => kubelets.VerdictOn(state.FindNode(operation.Node)!);

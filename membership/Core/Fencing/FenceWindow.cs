@@ -52,7 +52,4 @@ internal sealed class FenceWindow(ClusterState state)
 
         return passed;
     }
-
-    /// <summary>Whether as many operations as may have begun to act within the window that ends now.</summary>
-    public bool IsFull(NodeId target, MonotonicTime now) => state.IsFull(state.FencesAgainst(target, PassedThrough(now)));
 }

@@ -69,6 +69,7 @@ public static class Refounding
         {
             (node.SuspectIndex, node.SilentSinceUnixMs, node.Confirmation) = (0, 0, null);
             (node.SignOfDeath, node.StopSign) = ("", null);
+            CloseOperations(saved, node, "superseded", plan, onlyDeferred: true);
             if (node.Id == plan.Survivor.Value)
             {
                 continue;
@@ -234,9 +235,11 @@ public static class Refounding
         }
     }
 
-    private static void CloseOperations(SavedState state, SavedNode node, string result, RefoundingPlan plan)
+    private static void CloseOperations(
+        SavedState state, SavedNode node, string result, RefoundingPlan plan, bool onlyDeferred = false)
     {
-        foreach (SavedOperation operation in state.Operations.Where(operation => operation.Node == node.Id && operation.Phase != SavedFencePhase.FenceClosed))
+        foreach (SavedOperation operation in state.Operations.Where(
+            each => each.Node == node.Id && each.Phase != SavedFencePhase.FenceClosed && (each.IsDeferred || !onlyDeferred)))
         {
             operation.Phase = SavedFencePhase.FenceClosed;
             operation.Result = result;

@@ -94,7 +94,8 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
         {
             if (penalties.Fences(group))
             {
-                penalties.Fence(member.Member, $"member {member.Member.Id.Value} of group {group.Name} {how}", now);
+                string reason = $"member {member.Member.Id.Value} of group {group.Name} {how}";
+                penalties.Fence(FenceCause.LateMember, group, member.Member, reason, now);
             }
             else
             {

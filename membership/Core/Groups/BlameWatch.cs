@@ -54,7 +54,7 @@ internal sealed class BlameWatch(MemberPenalties penalties)
 
         if (IsFenced(group, stall))
         {
-            penalties.Fence(stall.Member, $"in group {group.Name}, {stall.Detail}", now);
+            penalties.Fence(FenceCause.LateMember, group, stall.Member, $"in group {group.Name}, {stall.Detail}", now);
         }
         else
         {

@@ -53,6 +53,11 @@ internal sealed class MemberPenalties(ClusterState state, SettingsInForce settin
     /// <summary>One item of what a group waits for: who pays, and when.</summary>
     public string Describe(GroupRecord group, TimeSpan waited, string subject, string verb, bool isFenced)
     {
+        if (isFenced && state.DeferredOperations.FirstOrDefault(each => each.Group == group.Name) is { } held)
+        {
+            return $"or until {held.NodeName} is fenced; operation {held.Id.Value} is held back: {held.HoldDetail}";
+        }
+
         TimeSpan left = DeadlineOf(group) - waited;
         string fate = isFenced ? "fenced" : "expelled";
         return left > TimeSpan.Zero
@@ -72,13 +77,12 @@ internal sealed class MemberPenalties(ClusterState state, SettingsInForce settin
         new Command { RequiredLevel = FeatureLevels.Tolerance, CutResolve = new() { Losers = { losers } } }, now);
 
     /// <summary>
-    /// Refused when it would cost the quorum, and asked again then, as another node may have come back. A node in maintenance is
-    /// left to its operator, and the group waits.
+    /// To be repeated while the cause lasts: <see cref="FenceGate"/> may hold the fence, and judges it anew each time.
     /// </summary>
-    public void Fence(GroupMember member, string reason, MonotonicTime now)
+    public void Fence(FenceCause cause, GroupRecord group, GroupMember member, string reason, MonotonicTime now)
     {
         if (state.OpenOperation(member.Node, member.Incarnation) is null
-            && state.FindNode(member.Node) is not { IsMaintained: true })
+            && (state.FeatureLevel >= FeatureLevels.Gate || state.FindNode(member.Node) is not { IsMaintained: true }))
         {
             FenceOpen open = new()
             {
@@ -86,6 +90,8 @@ internal sealed class MemberPenalties(ClusterState state, SettingsInForce settin
                 Kind = settings.Fencing.OnDown,
                 Reason = reason,
                 Requester = FenceOperation.ByCluster,
+                Cause = cause,
+                Group = group.Name,
             };
             _proposal.Propose(new Command { FenceOpen = open }, now);
         }

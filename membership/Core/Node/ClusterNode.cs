@@ -168,6 +168,7 @@ public sealed partial class ClusterNode
             _supervisor,
             new Unfencer(State, _dutyLog, _grantor, planner),
             new StabilityWatch(State, _dutyLog, _grantor),
+            new DeferralWatch(State, _dutyLog, _grantor),
             new EmptyGroupWatch(State, _dutyLog, _grantor),
             new BurstWatch(State, _dutyLog, _grantor),
             new DrillSteward(_settings, State, _dutyLog, _contacts, _grantor, options.ReleaseWait),

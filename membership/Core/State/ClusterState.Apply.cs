@@ -54,6 +54,7 @@ public sealed partial class ClusterState
 
         _releases.Follow(events, firstEvent);
         _drills.Follow(command, outcome, this);
+        _runningFences.Follow();
         if (command.Request != 0)
         {
             _requests.Remember(proposer, command.Request, outcome);
@@ -122,8 +123,9 @@ public sealed partial class ClusterState
         Command.KindOneofCase.DeviceRemove => _devices.Remove(command.DeviceRemove),
         Command.KindOneofCase.TopologyConfigure => _devices.ConfigureTopology(command.TopologyConfigure),
         Command.KindOneofCase.PathReport => _devices.ReportPaths(command.PathReport),
-        Command.KindOneofCase.FenceOverride => _holds.Override(command.FenceOverride),
-        Command.KindOneofCase.FenceHold => _holds.Hold(command.FenceHold),
+        Command.KindOneofCase.FenceOverride =>
+            _runningFences.Override(command.FenceOverride) ?? _holds.Override(command.FenceOverride),
+        Command.KindOneofCase.FenceHold => _runningFences.Withdraw(command.FenceHold) ?? _holds.Hold(command.FenceHold),
         Command.KindOneofCase.FenceWindowPassed => _holds.PassWindow(command.FenceWindowPassed),
         Command.KindOneofCase.NodeStable => _loops.MarkStable(command.NodeStable),
         Command.KindOneofCase.DeviceReport => _devices.Trust.Report(command.DeviceReport),

@@ -73,6 +73,13 @@ public sealed partial class ClusterState
     /// <summary>The operations that are not closed, oldest first.</summary>
     public IReadOnlyCollection<FenceOperation> OpenOperations => _ledger.OpenOperations;
 
+    /// <summary>The held fences of running nodes (<see cref="FenceOperation.IsDeferred"/>), oldest first.</summary>
+    public IReadOnlyCollection<FenceOperation> DeferredOperations => _ledger.Deferred;
+
+    /// <summary>The open and the deferred operations, oldest first.</summary>
+    public IEnumerable<FenceOperation> UnfinishedOperations =>
+        OpenOperations.Concat(DeferredOperations).OrderBy(each => each.Id.Value);
+
     /// <summary>The operations whose <see cref="FenceOperation.Release"/> is not finished, oldest first.</summary>
     public IReadOnlyCollection<FenceOperation> Releases => _ledger.Releases;
 
@@ -80,7 +87,19 @@ public sealed partial class ClusterState
     public FenceOperation? FindOperation(OperationId id) => _ledger.Find(id);
 
     /// <summary>The operation that is open to stop an incarnation of a node, if any.</summary>
-    public FenceOperation? OpenOperation(NodeId node, Incarnation incarnation) => _ledger.OpenOperation(node, incarnation);
+    public FenceOperation? OpenOperation(NodeId node, Incarnation incarnation)
+    {
+        FenceOperation? operation = _ledger.OpenOperation(node, incarnation);
+        if (Mutants.IsOn(ToleranceMutations, ToleranceMutations.HeldFenceEndsLease))
+        {
+            foreach (FenceOperation held in _ledger.Deferred)
+            {
+                operation ??= held.Incarnation == incarnation ? held : null;
+            }
+        }
+
+        return operation;
+    }
 
     /// <summary>The operation that lets a node in or switches it on, if one is open.</summary>
     public FenceOperation? OpenUnfencing(NodeId node) => _ledger.OpenUnfencing(node);
@@ -153,11 +172,8 @@ public sealed partial class ClusterState
     /// <inheritdoc cref="AssemblyTable.IsSinceAssembly"/>
     internal bool IsSinceAssembly(NodeId node, Incarnation incarnation) => _assembly.IsSinceAssembly(node, incarnation);
 
-    /// <inheritdoc cref="FenceHolds.CountAgainst"/>
-    internal int FencesAgainst(NodeId target, ulong passedThrough = 0) => _holds.CountAgainst(target, passedThrough);
-
-    /// <inheritdoc cref="FenceHolds.IsFull"/>
-    internal bool IsFull(int begun) => _holds.IsFull(begun);
+    /// <summary>How many operations in the window count against one more on a node.</summary>
+    internal int FencesAgainst(NodeId target) => _holds.CountAgainst(target);
 
     /// <inheritdoc cref="ReadinessTable.CanCarryOut"/>
     internal bool? CanCarryOut(NodeRecord member, FenceLevel level, NodeId target) =>

@@ -42,6 +42,7 @@ public sealed partial class ClusterState
     private readonly GroupDepartures _groupDepartures;
     private readonly CutRules _cutRules;
     private readonly UnfencingRules _unfencing;
+    private readonly RunningFences _runningFences;
     private readonly FenceRequests _fenceRequests;
     private readonly FenceAttempts _attempts;
     private readonly FencingUpkeep _upkeep;
@@ -92,11 +93,12 @@ public sealed partial class ClusterState
         _cutRules = new CutRules(_context, _nodes, _ledger, _groups, _generations, _cuts);
         NodeLifecycle lifecycle = new(_context, _nodes, _ledger, _generations);
         _unfencing = new UnfencingRules(_context, _nodes, _ledger, _keys, _devices.Trust, _devices.Topology);
-        LimitedFences limited = new(_context, _settings, _ledger, _holds);
+        Gate = new FenceGate(_context, _settings, _voters, _ledger, _holds, _devices, _quorum);
+        _runningFences = new RunningFences(_context, _nodes, _ledger, _holds, _groups, Gate);
         _releases = new ReleaseRules(_context, _nodes, _ledger);
         _fenceRequests = new(
-            _context, _nodes, _voters, _ledger, _keys, limited, _groups, _quorum, lifecycle, _releases, _unfencing);
-        _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
+            _context, _nodes, _voters, _ledger, _keys, _holds, Gate, _runningFences, _groups, lifecycle, _releases, _unfencing);
+        _attempts = new(_context, _nodes, _ledger, _holds, Gate, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
         _signs = new StopSigns(_context, _nodes, _devices.Topology);
         _succession = new NodeSuccession(_context, _nodes, _ledger, _loops, _groups, kernel, lifecycle);
@@ -105,17 +107,19 @@ public sealed partial class ClusterState
             _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);
         Shutdown = new ShutdownRules(_context, _nodes, _voters, _ledger, _groups);
         _nodeDepartures = new NodeDepartures(
-            _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests, Shutdown);
+            _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests, Gate, Shutdown);
         _suspicions = new NodeSuspicions(_context, _nodes, _generations);
         _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
         _restarts = new NodeRestarts(
             _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);
-        ServiceClaims claims = new(_context, _settings, _groups, _generations, _groupJoins, _devices, _fenceRequests);
+        ServiceClaims claims = new(_context, _settings, _groups, _generations, _groupJoins, Gate, _runningFences, _fenceRequests);
         _services = new ServiceTable(_context, _nodes, _groups, claims);
         _drills = new DrillHost(_context, _nodes, _ledger, _devices.Trust);
     }
 
     internal ShutdownRules Shutdown { get; }
+
+    internal FenceGate Gate { get; }
 
     /// <summary>The engine, the same on every node: commands that need what it lacks are refused.</summary>
     internal EngineTraits Engine { get => _context.Engine; init => _context.Engine = value; }

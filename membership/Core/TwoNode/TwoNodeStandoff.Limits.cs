@@ -41,16 +41,20 @@ internal sealed partial class TwoNodeStandoff
             return $"operation {operation!.Id.Value} is held back: {operation.HoldDetail}";
         }
 
-        if (inquiry.PeerSign is null
-            && kubelet.VerdictOn(peer) is (KubeletVerdict.Running or KubeletVerdict.Pending) and var seen)
+        KubeletVerdict answer = inquiry.PeerSign is null ? kubelet.VerdictOn(peer) : KubeletVerdict.None;
+        GateObservations seen = new()
         {
-            return seen == KubeletVerdict.Running ? "its kubelet answers, so it is not fenced" : "its kubelet is being asked";
-        }
-
-        bool isGoverned = operation is null || FenceHolds.IsGoverned(operation);
-        return isGoverned && _window.IsFull(peer.Id, now)
-            ? $"the limit on automatic fencing within {state.Settings.Values.Fencing.Window.TotalSeconds:0.###} s is reached"
-            : "";
+            KubeletAnswers = answer == KubeletVerdict.Running,
+            PassedThrough = _window.PassedThrough(now),
+        };
+        TimeSpan window = state.Settings.Values.Fencing.Window;
+        return state.Gate.JudgeAttempt(peer, operation, seen) switch
+        {
+            _ when answer == KubeletVerdict.Pending => "its kubelet is being asked",
+            { Hold: HoldCause.Kubelet } => "its kubelet answers, so it is not fenced",
+            { Hold: HoldCause.Window } => $"the limit on automatic fencing within {window.TotalSeconds:0.###} s is reached",
+            var verdict => verdict.Detail,
+        };
     }
 
     /// <summary>Whether what was noted may be done now that it is on disk. A human's word is no agent, so nothing holds it back but the peer itself.</summary>

@@ -98,6 +98,36 @@ public sealed class ServiceClaimTests
         Assert.True(_driver.Apply(report).Accepted);
 
         Assert.Equal(operations, _driver.State.OpenOperations.Count(each => each.Kind != FenceKind.On));
+        Assert.Equal(1 - operations, _driver.State.DeferredOperations.Count(each => each.Hold == HoldCause.NoDevice));
+    }
+
+    [Fact]
+    public void A_failed_stop_is_fenced_while_another_node_cannot_be()
+    {
+        Assert.True(_driver.Add(4).Accepted);
+        Assert.True(_driver.Join(4).Accepted);
+        _driver.Down(4);
+
+        FailStop(1);
+
+        Assert.Equal("n4 n1", string.Join(' ', _driver.State.OpenOperations.Select(each => each.NodeName)));
+    }
+
+    [Theory]
+    [InlineData(true, HoldCause.None)]
+    [InlineData(false, HoldCause.Repeat)]
+    public void It_costs_a_second_machine_only_after_it_has_worked(bool works, HoldCause hold)
+    {
+        FailStop(1);
+        _driver.Reboot(1);
+        Report(2, holds: true);
+        ReportUnblocked(2, works);
+
+        FailStop(2);
+
+        Assert.Equal(hold, Assert.Single(_driver.State.UnfinishedOperations).Hold);
+        ReportUnblocked(2, works: false);
+        Assert.Empty(_driver.State.DeferredOperations);
     }
 
     [Fact]
@@ -159,6 +189,20 @@ public sealed class ServiceClaimTests
             Who = "ann",
         },
     });
+
+    private void FailStop(uint node)
+    {
+        Command report = ReportOf(node, holds: true);
+        report.ServiceReport.FenceReason = "service web can't be stopped";
+        Assert.True(_driver.Apply(report).Accepted);
+    }
+
+    private void ReportUnblocked(uint node, bool works)
+    {
+        Command report = ReportOf(node, holds: true);
+        (report.ServiceReport.IsUnblocked, report.ServiceReport.Works) = (true, works);
+        Assert.True(_driver.Apply(report).Accepted);
+    }
 
     private CommandOutcome Report(uint node, bool holds) => _driver.Apply(ReportOf(node, holds));
 

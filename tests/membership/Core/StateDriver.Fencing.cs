@@ -55,6 +55,30 @@ internal sealed partial class StateDriver
         return Apply(new Command { PathReport = report });
     }
 
+    /// <summary>The cluster's own request to switch a running node off.</summary>
+    public static Command RequestOf(uint node, FenceCause cause, string group) => new()
+    {
+        FenceOpen = new()
+        {
+            Node = node,
+            Kind = FenceKind.Off,
+            Reason = "at fault",
+            Requester = FenceOperation.ByCluster,
+            Cause = cause,
+            Group = group,
+        },
+    };
+
+    public CommandOutcome Request(uint node, FenceCause cause, string group = "locks") => Apply(RequestOf(node, cause, group));
+
+    /// <summary>A node goes down, is confirmed stopped, and joins from a new boot.</summary>
+    public void Reboot(uint node)
+    {
+        Assert.True(Down(node).Accepted);
+        Assert.True(Confirm(node).Accepted);
+        Assert.True(Join(node, nonce: 100 + _index, boot: $"boot {_index}").Accepted);
+    }
+
     public CommandOutcome Hold(ulong operation, HoldCause cause, bool released = false) =>
         Apply(new Command { FenceHold = new FenceHold { Operation = operation, Cause = cause, Released = released, Detail = "so it is" } });
 

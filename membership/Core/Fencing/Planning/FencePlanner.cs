@@ -148,7 +148,7 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
         {
             obstacles.Add($"{target.Name} is {target.State.ToString().ToLowerInvariant()}: it has no incarnation to fence");
         }
-        else if (target.State == NodeLifeState.Up && state.WouldLoseQuorum(target))
+        else if (state.Gate.Judge(FenceCause.Operator, target).Hold != HoldCause.None)
         {
             obstacles.Add($"without the votes of {target.Name} there would be no majority: it is refused until another voter is up");
         }
@@ -166,7 +166,10 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
                 : $"operation {open.Id.Value} for {target.Name} is held back ({Words.Of(open.Hold)}): {open.HoldDetail}");
         }
 
-        if (state.IsFull(state.FencesAgainst(target.Id)))
+        obstacles.AddRange(state.DeferredOperations.Where(held => held.Node == target.Id).Select(held =>
+            $"automatic operation {held.Id.Value} for {target.Name} is held back ({Words.Of(held.Hold)}): {held.HoldDetail}; "
+            + "an operator's request would replace it"));
+        if (state.Gate.JudgeAttempt(target, null).Hold == HoldCause.Window)
         {
             obstacles.Add(
                 $"{state.FencesAgainst(target.Id)} nodes were fenced within {SettingsForms.Ms(settings.Fencing.Window)}, which is the limit: automatic fencing "

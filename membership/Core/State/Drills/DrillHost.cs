@@ -28,6 +28,7 @@ internal sealed class DrillHost(StateContext context, NodeTable nodes, FenceLedg
     {
         FenceOperation operation = ledger.Open(node, FenceKind.Reboot, reason, who, "");
         operation.IsAskedFor = true;
+        operation.NamedCause = context.FeatureLevel >= FeatureLevels.Gate ? FenceCause.Drill : FenceCause.Unspecified;
         return operation;
     }
 

@@ -9,6 +9,7 @@ internal sealed class FenceAttempts(
     NodeTable nodes,
     FenceLedger ledger,
     FenceHolds holds,
+    FenceGate gate,
     RebootLoops loops,
     TrustTable trust,
     GroupTable groups,
@@ -32,7 +33,8 @@ internal sealed class FenceAttempts(
             return context.Refused(OutcomeCode.WrongState, $"operation {operation.Id.Value} is not ready for this action");
         }
 
-        if (start.Action == AttemptAction.SwitchOff && holds.RefuseToAct(operation, start) is { } notNow)
+        if (start.Action == AttemptAction.SwitchOff
+            && holds.RefuseToAct(operation, start, gate.JudgeAttempt(target, operation)) is { } notNow)
         {
             return notNow;
         }

@@ -68,8 +68,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
         if (ledger.FindOpen(hold.Operation) is not { } operation
             || operation.Phase != FencePhase.SeekingEvidence
             || operation.Running is not null
-            || hold.Cause == HoldCause.None
-            || !Enum.IsDefined(hold.Cause)
+            || hold.Cause is <= HoldCause.None or > HoldCause.Kubelet
             || (hold.Cause == HoldCause.Kubelet && context.FeatureLevel < FeatureLevels.Tolerance)
             || operation.Hold != (hold.Released ? hold.Cause : HoldCause.None))
         {
@@ -84,8 +83,14 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
             return context.Accepted(operation.Id.Value);
         }
 
-        operation.Hold = hold.Cause;
-        operation.HoldDetail = hold.Detail;
+        HoldBack(operation, new GateVerdict(hold.Cause, hold.Detail));
+        return context.Accepted(operation.Id.Value);
+    }
+
+    public void HoldBack(FenceOperation operation, GateVerdict verdict)
+    {
+        operation.Hold = verdict.Hold;
+        operation.HoldDetail = verdict.Detail;
         context.Emit(new ClusterEvent
         {
             FenceHeldBack = new FenceHeldBackEvent
@@ -93,11 +98,10 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
                 Operation = operation.Id.Value,
                 Node = operation.Node.Value,
                 Name = operation.NodeName,
-                Cause = Words.Of(hold.Cause),
-                Detail = hold.Detail,
+                Cause = Words.Of(verdict.Hold),
+                Detail = verdict.Detail,
             },
         });
-        return context.Accepted(operation.Id.Value);
     }
 
     public CommandOutcome Override(FenceOverride wish)
@@ -109,6 +113,22 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
                 $"there is no open fence operation {wish.Operation}; 'clusterctl status' lists the open ones");
         }
 
+        if (RefuseOverride(operation, wish, operation.Hold) is { } refusal)
+        {
+            return refusal;
+        }
+
+        operation.IsWindowWaived |= operation.Hold == HoldCause.Window;
+        operation.OverriddenBy = wish.Who;
+        operation.OverrideReason = wish.Reason;
+        operation.OverriddenAfter = operation.Attempts.Count;
+        Release(operation, wish.Who, wish.Reason);
+        return context.Accepted(operation.Id.Value);
+    }
+
+    /// <summary>Null if the operation may go on in spite of <paramref name="hold"/>.</summary>
+    public CommandOutcome? RefuseOverride(FenceOperation operation, FenceOverride wish, HoldCause hold)
+    {
         if (wish.Who.Length == 0 || wish.Reason.Length == 0)
         {
             return context.Refused(
@@ -124,31 +144,20 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
             return context.Refused(OutcomeCode.Stale, $"only an operator can override operation {operation.Id.Value} now");
         }
 
-        switch (operation.Hold)
+        if (operation.Hold == HoldCause.None)
         {
-            case HoldCause.None:
-                return context.Refused(
-                    OutcomeCode.WrongState,
-                    $"operation {operation.Id.Value} on {operation.NodeName} is not held back; there is nothing to override");
-            case HoldCause.Quorum or HoldCause.TwoNode:
-                return context.Refused(
-                    OutcomeCode.WouldLoseQuorum,
-                    $"the hold on operation {operation.Id.Value} can't be overridden: without {operation.NodeName} no majority "
-                    + "would be left to record the result; bring another voter back first, "
-                    + "or stop the node by hand and confirm it");
-            case HoldCause.Window:
-                operation.IsWindowWaived = true;
-                break;
-            case HoldCause.Attempts or HoldCause.Kubelet:
-            default:
-                break;
+            return context.Refused(
+                OutcomeCode.WrongState,
+                $"operation {operation.Id.Value} on {operation.NodeName} is not held back; there is nothing to override");
         }
 
-        operation.OverriddenBy = wish.Who;
-        operation.OverrideReason = wish.Reason;
-        operation.OverriddenAfter = operation.Attempts.Count;
-        Release(operation, wish.Who, wish.Reason);
-        return context.Accepted(operation.Id.Value);
+        return hold is HoldCause.Quorum or HoldCause.TwoNode
+            ? context.Refused(
+                OutcomeCode.WouldLoseQuorum,
+                $"the hold on operation {operation.Id.Value} can't be overridden: without {operation.NodeName} no majority "
+                + "would be left to record the result; bring another voter back first, "
+                + "or stop the node by hand and confirm it")
+            : null;
     }
 
     public CommandOutcome PassWindow(FenceWindowPassed passed)
@@ -168,7 +177,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
     /// Why an attempt to switch off may not begin; null when it may. The leader does not ask for what may not be; a leader that
     /// goes by an older state is told so here, where it counts. What stood in a survivor's own log has been done already.
     /// </summary>
-    public CommandOutcome? RefuseToAct(FenceOperation operation, FenceAttemptStart start)
+    public CommandOutcome? RefuseToAct(FenceOperation operation, FenceAttemptStart start, GateVerdict verdict)
     {
         if (context.FeatureLevel < FeatureLevels.Fencing || start.IntentWasLocal)
         {
@@ -188,7 +197,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
                 $"operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}");
         }
 
-        return IsGoverned(operation) && IsFull(_fencesInWindow.Count) && IsFull(CountAgainst(operation.Node))
+        return verdict.Hold == HoldCause.Window
             ? context.Refused(
                 OutcomeCode.WrongState,
                 $"operation {operation.Id.Value} must wait: {_fencesInWindow.Count} operations have begun within the window")
@@ -216,7 +225,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
         _fencesInWindow.UnionWith(saved.FencesInWindow);
     }
 
-    private void Release(FenceOperation operation, string who, string reason)
+    public void Release(FenceOperation operation, string who, string reason)
     {
         operation.Hold = HoldCause.None;
         operation.HoldDetail = "";

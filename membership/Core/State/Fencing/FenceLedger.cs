@@ -9,6 +9,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
     private readonly SortedDictionary<ulong, FenceOperation> _operations = [];
     private readonly SortedDictionary<ulong, FenceOperation> _openOperations = [];
     private readonly SortedDictionary<ulong, FenceOperation> _releases = [];
+    private readonly SortedDictionary<ulong, FenceOperation> _deferred = [];
     private readonly Dictionary<NodeId, FenceOperation[]> _openByNode = [];
 
     public IReadOnlyCollection<FenceOperation> All => _operations.Values;
@@ -16,6 +17,10 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
     public IReadOnlyCollection<FenceOperation> OpenOperations => _openOperations.Values;
 
     public IReadOnlyCollection<FenceOperation> Releases => _releases.Values;
+
+    public IReadOnlyCollection<FenceOperation> Deferred => _deferred.Values;
+
+    public FenceOperation? FindDeferred(ulong id) => _deferred.GetValueOrDefault(id);
 
     public FenceOperation? Find(OperationId id) => _operations.GetValueOrDefault(id.Value);
 
@@ -47,7 +52,8 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         return null;
     }
 
-    public FenceOperation Open(NodeRecord node, FenceKind kind, string reason, string requester, string key)
+    public FenceOperation Open(
+        NodeRecord node, FenceKind kind, string reason, string requester, string key, bool isDeferred = false)
     {
         FenceOperation operation = new(new OperationId(context.Index.Value), node.Id, node.Name, node.Incarnation)
         {
@@ -55,6 +61,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
             Reason = reason,
             Requester = requester,
             IdempotencyKey = key,
+            IsDeferred = isDeferred,
             OpenedAtUnixMs = context.AtUnixMs,
         };
         if (Mutants.IsOn(context.Mutations, MembershipMutations.RememberOverride))
@@ -79,6 +86,14 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
             },
         });
         return operation;
+    }
+
+    /// <summary>A deferred operation takes effect.</summary>
+    public void Activate(FenceOperation operation)
+    {
+        _deferred.Remove(operation.Id.Value);
+        operation.IsDeferred = false;
+        AddOpen(operation);
     }
 
     public void StartAttempt(FenceOperation operation, NodeRecord executor, FenceAttemptStart start)
@@ -159,6 +174,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         operation.ClosedIndex = context.FeatureLevel >= FeatureLevels.Fencing ? context.Index : default;
         operation.Hold = HoldCause.None;
         operation.HoldDetail = "";
+        _deferred.Remove(operation.Id.Value);
         _openOperations.Remove(operation.Id.Value);
         if (_openByNode.Remove(operation.Node, out FenceOperation[]? open)
             && Array.FindAll(open, each => each != operation) is { Length: > 0 } others)
@@ -260,6 +276,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         _openOperations.Clear();
         _openByNode.Clear();
         _releases.Clear();
+        _deferred.Clear();
         foreach (SavedOperation form in saved.Operations)
         {
             FenceOperation operation = SavedOperations.ToOperation(form);
@@ -277,7 +294,13 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
 
     private void AddOpen(FenceOperation operation)
     {
+        if (operation.IsDeferred)
+        {
+            _deferred.Add(operation.Id.Value, operation);
+            return;
+        }
+
         _openOperations.Add(operation.Id.Value, operation);
-        _openByNode[operation.Node] = [.. OpenOn(operation.Node), operation];
+        _openByNode[operation.Node] = [.. OpenOn(operation.Node).Append(operation).OrderBy(each => each.Id.Value)];
     }
 }

@@ -89,8 +89,29 @@ public sealed class FenceOperation
     /// <summary>How many attempts there were when they did: failures are counted from there.</summary>
     public int OverriddenAfter { get; internal set; }
 
-    /// <summary>An operator asked for it: a node that proves its former life over makes it superfluous for the cluster, not for them.</summary>
+    /// <summary>What it was opened for. Below <see cref="FeatureLevels.Gate"/>, only the requester is recorded.</summary>
+    public FenceCause Cause => NamedCause != FenceCause.Unspecified ? NamedCause
+        : Requester == ByCluster ? FenceCause.Silence
+        : FenceCause.Operator;
+
+    /// <summary>
+    /// It has been held since it was requested, and has no effect on its target, which runs and keeps its lease. It is not among
+    /// <see cref="ClusterState.OpenOperations"/>.
+    /// </summary>
+    public bool IsDeferred { get; internal set; }
+
+    /// <summary>
+    /// A request has passed the gate, so neither the window, nor a kubelet, nor a restart of the daemon spares the target.
+    /// </summary>
     public bool IsAskedFor { get; internal set; }
+
+    internal FenceCause NamedCause { get; set; }
+
+    /// <summary>The group of the service or lock space that wants it; empty for none.</summary>
+    internal string Group { get; set; } = "";
+
+    /// <summary>The log index of the latest request for a deferred operation.</summary>
+    internal ulong RequestedIndex { get; set; }
 
     /// <summary>An operator said that the window does not hold this one back.</summary>
     internal bool IsWindowWaived { get; set; }

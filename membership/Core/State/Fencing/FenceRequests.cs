@@ -10,9 +10,10 @@ internal sealed class FenceRequests(
     VoterTable voters,
     FenceLedger ledger,
     FenceKeys keys,
-    LimitedFences limited,
+    FenceHolds holds,
+    FenceGate gate,
+    RunningFences runningFences,
     GroupTable groups,
-    QuorumRules quorum,
     NodeLifecycle lifecycle,
     ReleaseRules releases,
     UnfencingRules unfencing)
@@ -56,20 +57,25 @@ internal sealed class FenceRequests(
             return unfencing.Request(node, open, request);
         }
 
-        bool needsOperator = node.IsMaintained && context.FeatureLevel >= FeatureLevels.Maintenance;
-        if (Mutants.IsOn(context.Mutations, MembershipMutations.IgnoreMaintenance))
+        FenceCause cause = CauseOf(open);
+        bool isGated = context.FeatureLevel >= FeatureLevels.Gate;
+        if (isGated && cause is FenceCause.LateMember or FenceCause.Cut or FenceCause.LateHolder or FenceCause.FailedStop)
         {
-            needsOperator = false;
+            return runningFences.Request(cause, node, open);
         }
 
-        if (needsOperator && open.Requester == FenceOperation.ByCluster)
+        GateVerdict verdict = gate.Judge(cause, node);
+        if (verdict.Hold == HoldCause.Maintenance
+            && open.Requester == FenceOperation.ByCluster
+            && context.FeatureLevel >= FeatureLevels.Maintenance)
         {
             return context.Refused(OutcomeCode.WrongState, $"{node.Name} is in maintenance: only an operator can fence it");
         }
 
-        if (limited.Refuse(open, node) is { } refusal)
+        // Only the requester sees the end of this cause, so it shows the refusal itself.
+        if (cause == FenceCause.NotReady && verdict.Hold is not (HoldCause.None or HoldCause.Quorum or HoldCause.TwoNode))
         {
-            return refusal;
+            return context.Refused(OutcomeCode.WrongState, $"{node.Name} is not fenced: {verdict.Detail}");
         }
 
         if (Tolerated(node, open) is { } done)
@@ -107,7 +113,7 @@ internal sealed class FenceRequests(
                     + "or down and not proven stopped, can be");
             }
 
-            if (node.State == NodeLifeState.Up && quorum.WouldLoseQuorum(node))
+            if (gate.Judge(FenceCause.Operator, node).Hold != HoldCause.None)
             {
                 return context.Refused(
                     OutcomeCode.WouldLoseQuorum,
@@ -119,7 +125,15 @@ internal sealed class FenceRequests(
             }
 
             operation = ledger.Open(node, open.Kind, open.Reason, open.Requester, open.IdempotencyKey);
-            limited.Count(open, operation);
+            if (isGated && cause != operation.Cause)
+            {
+                operation.NamedCause = cause;
+            }
+
+            if (cause == FenceCause.NotReady)
+            {
+                holds.CountInWindow(operation);
+            }
         }
         else if (open is { Kind: FenceKind.Reboot, Requester: not FenceOperation.ByCluster }
             && operation.Requester == FenceOperation.ByCluster)
@@ -226,6 +240,15 @@ internal sealed class FenceRequests(
     /// </summary>
     public bool IsLeftToAnOperator(NodeRecord node) =>
         node.IsMaintained && groups.IsToBeProven(node) && ledger.OpenOperation(node.Id, node.Incarnation) is null;
+
+    /// <summary>A request of the cluster that names no cause is limited too, and lapses unless it is repeated.</summary>
+    private FenceCause CauseOf(FenceOpen open) => open switch
+    {
+        { Cause: not FenceCause.Unspecified } when context.FeatureLevel >= FeatureLevels.Gate => open.Cause,
+        { Limited: true } when context.FeatureLevel >= FeatureLevels.Tolerance => FenceCause.NotReady,
+        { Requester: FenceOperation.ByCluster } => FenceCause.LateHolder,
+        _ => FenceCause.Operator,
+    };
 
     /// <summary>
     /// What has been done lately enough for a request that says how far back it looks: by position in the log, because wall

@@ -37,6 +37,12 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             return context.Accepted();
         }
 
+        // The group of a service is ready as soon as it is claimed.
+        if (!group.IsService)
+        {
+            group.NoteWorking();
+        }
+
         group.Phase = GroupPhase.Ready;
         group.DepartedMap.Clear();
         context.Emit(new ClusterEvent

@@ -59,6 +59,18 @@ public sealed class GroupRecord
     internal MemberMap<GroupMemberRecord> MemberMap { get; } = new(static record => record.Member.Node);
 
     internal MemberMap<DepartedMember> DepartedMap { get; } = new(static gone => gone.Member.Node);
+
+    /// <summary>The running incarnation that was fenced for it; none once it has worked again (L8).</summary>
+    internal Incarnation FencedIncarnation { get; set; }
+
+    /// <summary>It works. That counts only once the fenced incarnation is out of it.</summary>
+    internal void NoteWorking()
+    {
+        if (FencedIncarnation != Incarnation.None && Members.All(each => each.Member.Incarnation != FencedIncarnation))
+        {
+            FencedIncarnation = Incarnation.None;
+        }
+    }
 }
 
 /// <summary>A member as the replicated state knows it.</summary>

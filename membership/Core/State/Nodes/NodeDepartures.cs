@@ -14,6 +14,7 @@ internal sealed class NodeDepartures(
     NodeLifecycle lifecycle,
     NodeJoins nodeJoins,
     FenceRequests fenceRequests,
+    FenceGate gate,
     ShutdownRules shutdown)
 {
     public CommandOutcome Down(NodeDown down)
@@ -62,12 +63,7 @@ internal sealed class NodeDepartures(
             return context.Accepted();
         }
 
-        bool needsOperator = node.IsMaintained;
-        if (Mutants.IsOn(context.Mutations, MembershipMutations.IgnoreMaintenance))
-        {
-            needsOperator = false;
-        }
-
+        bool needsOperator = gate.Judge(FenceCause.Silence, node).Hold == HoldCause.Maintenance;
         if (node.IsArbiter && node.Incarnation.Value > context.Founding.Start.Value)
         {
             // Nothing can be in flight of one that never held anything, and its lease is over, or the leader would not have

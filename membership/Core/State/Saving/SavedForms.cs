@@ -170,6 +170,7 @@ internal static class SavedForms
             LateMember = group.LateMember,
             Kind = group.Kind,
             KernelLockSpace = group.KernelLockSpace,
+            FencedIncarnation = group.FencedIncarnation.Value,
         };
         foreach (GroupMemberRecord member in group.MemberMap.Values)
         {
@@ -220,6 +221,7 @@ internal static class SavedForms
             LateMember = saved.LateMember,
             Kind = saved.Kind,
             KernelLockSpace = saved.KernelLockSpace,
+            FencedIncarnation = new Incarnation(saved.FencedIncarnation),
         };
         foreach (SavedMember member in saved.Members)
         {

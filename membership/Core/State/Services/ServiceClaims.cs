@@ -13,7 +13,8 @@ internal sealed class ServiceClaims(
     GroupTable groups,
     GroupGenerations generations,
     GroupJoins joins,
-    DeviceRegistry devices,
+    FenceGate gate,
+    RunningFences runningFences,
     FenceRequests fences)
 {
     /// <summary>Claims, keeps or releases the service, as the report asks.</summary>
@@ -33,25 +34,39 @@ internal sealed class ServiceClaims(
             generations.Stop(group, [own.Member.Id], $"{node.Name} has stopped the service");
             generations.TryStart(group);
         }
-        else if (report.FenceReason.Length > 0 && !node.IsShuttingDown && MayBeStopped(node))
+        else if (report.FenceReason.Length > 0)
         {
-            // After a refusal the service stays blocked, and its supervisor asks again. Limits would refuse any drained node.
-            fences.Open(new FenceOpen
+            RequestFence(report.FenceReason, node, group);
+        }
+        else if (report.IsUnblocked)
+        {
+            runningFences.Unblocked(node, group);
+            if (report.Works)
             {
-                Node = node.Id.Value,
-                Kind = settings.Values.Fencing.OnDown,
-                Reason = report.FenceReason,
-                Requester = FenceOperation.ByCluster,
-                Limited = !node.IsDraining,
-            });
+                group.NoteWorking();
+            }
         }
 
         return null;
     }
 
-    /// <summary>An operation that can't stop the machine would free no service, and would stall the node's locks too.</summary>
-    private bool MayBeStopped(NodeRecord node) =>
-        devices.Readiness.Of(node.Id).Readiness != Readiness.NotReady && !devices.Topology.OnlyCutsOff(node);
+    /// <summary>It is repeated after each failed stop. Older levels record no hold, and limit no drained node.</summary>
+    private void RequestFence(string reason, NodeRecord node, GroupRecord group)
+    {
+        if (context.FeatureLevel >= FeatureLevels.Gate || (!node.IsShuttingDown && gate.MayBeStopped(node)))
+        {
+            fences.Open(new FenceOpen
+            {
+                Node = node.Id.Value,
+                Kind = settings.Values.Fencing.OnDown,
+                Reason = reason,
+                Requester = FenceOperation.ByCluster,
+                Limited = !node.IsDraining,
+                Cause = FenceCause.FailedStop,
+                Group = group.Name,
+            });
+        }
+    }
 
     private CommandOutcome? Claim(ServiceReport report, NodeRecord node, ulong serviceVersion)
     {

@@ -38,6 +38,8 @@ internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupT
 
         if (write.Value.Length == 0)
         {
+            // A later service of this name starts afresh.
+            groups.Find(ServiceNames.GroupOf(write.Name))?.NoteWorking();
             _services.Remove(write.Name);
             return context.Accepted();
         }

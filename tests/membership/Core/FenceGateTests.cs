@@ -1,0 +1,103 @@
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership.Tests;
+
+/// <summary>Every cause of a fence against every hold. The target is node 3.</summary>
+public sealed class FenceGateTests
+{
+    private static readonly FenceCause[] s_causes = Enum.GetValues<FenceCause>()[1..];
+
+    private readonly StateDriver _driver = new();
+
+    public FenceGateTests()
+    {
+        _driver.AllJoinAtNewestLevel();
+        _driver.JoinGroup(3, 33);
+    }
+
+    private GroupRecord Group => _driver.State.FindGroup("locks")!;
+
+    // Operator, drill, silence, late member, cut, late holder, failed stop, not ready.
+    [Theory]
+    [InlineData("- - - - - - - -", HoldCause.None)]
+    [InlineData("- - x x x x x x", HoldCause.Maintenance)]
+    [InlineData("- - x x x x x x", HoldCause.Window)]
+    [InlineData("- - - x x x x -", HoldCause.Repeat)]
+    [InlineData("x x - x x x x x", HoldCause.Quorum)]
+    [InlineData("- - - - - - x x", HoldCause.Busy)]
+    [InlineData("- - - - - - x x", HoldCause.Reboots)]
+    [InlineData("- - - - - - x -", HoldCause.NoDevice)]
+    public void A_new_fence_is_held_by(string expected, HoldCause hold)
+    {
+        Arrange(hold);
+
+        IEnumerable<HoldCause> found = s_causes.Select(
+            cause => _driver.State.Gate.Judge(cause, _driver.Node(3), cause == FenceCause.NotReady ? null : Group).Hold);
+
+        Assert.Equal(expected.Split(' ').Select(mark => mark == "x" ? hold : HoldCause.None), found);
+    }
+
+    [Theory]
+    [InlineData("x x x x x x x x", HoldCause.Attempts)]
+    [InlineData("x x x x x x x x", HoldCause.Quorum)]
+    [InlineData("- - x - - - - -", HoldCause.Window)]
+    public void An_attempt_is_held_by(string expected, HoldCause hold)
+    {
+        GateObservations seen = new()
+        {
+            Failures = hold == HoldCause.Attempts ? 2 : 1,
+            CostsQuorum = hold == HoldCause.Quorum,
+            HasUnrecordedFence = hold == HoldCause.Window,
+        };
+
+        IEnumerable<HoldCause> found = s_causes.Select(cause =>
+        {
+            StateDriver driver = new();
+            driver.AllJoinAtNewestLevel();
+            Assert.True(driver.Set(new FencingSettings { WindowMax = 1, AttemptsMax = 2 }).Accepted);
+            if (cause != FenceCause.Silence)
+            {
+                driver.Request(3, cause, "");
+            }
+
+            driver.Down(3);
+            FenceOperation operation = Assert.Single(driver.State.OpenOperations);
+            Assert.Equal(cause, operation.Cause);
+            return driver.State.Gate.JudgeAttempt(driver.Node(3), operation, seen).Hold;
+        });
+
+        Assert.Equal(expected.Split(' ').Select(mark => mark == "x" ? hold : HoldCause.None), found);
+    }
+
+    private void Arrange(HoldCause hold)
+    {
+        switch (hold)
+        {
+            case HoldCause.Maintenance:
+                _driver.Configure(new NodeConfigure { Node = 3, Maintenance = true });
+                break;
+            case HoldCause.Window:
+                _driver.Set(new FencingSettings { WindowMax = 1 });
+                _driver.Request(2, FenceCause.LateHolder, "");
+                _driver.Reboot(2);
+                break;
+            case HoldCause.Repeat:
+                _driver.JoinGroup(2, 22);
+                _driver.Request(2, FenceCause.LateMember);
+                _driver.Reboot(2);
+                break;
+            case HoldCause.Quorum:
+                _driver.Leave(2);
+                break;
+            case HoldCause.Busy:
+                _driver.Apply(new Command { NodeSuspect = new() { Node = 3, Incarnation = _driver.Life(3) } });
+                break;
+            case HoldCause.Reboots:
+                _driver.Node(3).FencesInARow = _driver.State.Settings.Values.Fencing.RebootsMax;
+                break;
+            case HoldCause.NoDevice:
+                _driver.Put(StateDriver.Device("bmc-2", "n2"));
+                break;
+        }
+    }
+}
