@@ -52,7 +52,7 @@ public sealed record FenceClosedData(ulong Operation, string Node, string Outcom
 /// <summary>A fence operation is held and does not proceed automatically.</summary>
 /// <param name="Operation">Its id.</param>
 /// <param name="Node">The target.</param>
-/// <param name="Cause">The cause: <c>window</c>, <c>quorum</c>, <c>attempts</c> or <c>two-node</c>.</param>
+/// <param name="Cause">The cause, such as <c>window</c>, <c>quorum</c>, <c>attempts</c> or <c>repeat</c>.</param>
 /// <param name="Detail">A human-readable sentence.</param>
 public sealed record FenceHeldBackData(ulong Operation, string Node, string Cause, string Detail) : EventData;
 

@@ -12,6 +12,12 @@ public sealed record FenceHoldDocument(FenceHoldCause Cause, string Detail)
     /// earlier clients know as a hold that an operator can override.
     /// </summary>
     public bool? KubeletAnswers { get; init; }
+
+    /// <summary>
+    /// The hold on a running node, if the cause has no value for it: <c>repeat</c>, <c>maintenance</c>, <c>busy</c>,
+    /// <c>no-device</c> or <c>reboots</c>. More may be added. The cause is then <c>attempts</c>.
+    /// </summary>
+    public string? Kind { get; init; }
 }
 
 /// <summary>Why a fence operation is held.</summary>

@@ -10,7 +10,7 @@ internal static class Words
         where TEnum : struct, Enum =>
         JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    public static string Of(FenceHoldDocument held) => held.KubeletAnswers == true ? "kubelet" : Of(held.Cause);
+    public static string Of(FenceHoldDocument held) => held.KubeletAnswers == true ? "kubelet" : held.Kind ?? Of(held.Cause);
 
     public static string Attempt(FenceAttemptDocument attempt)
     {

@@ -43,7 +43,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
                 Node(record, quorum.Leader, state, Suspicion(record, node, now), releases[record.Id].LastOrDefault(), forecast),
                 !record.IsArbiter && !state.Topology.Names(record))),
         ];
-        FenceOperationDocument[] open = [.. state.OpenOperations.Select(operation => OperationProjection.Of(operation, state))];
+        FenceOperationDocument[] open = [.. state.UnfinishedOperations.Select(each => OperationProjection.Of(each, state))];
         GroupDocument[] groups =
             [.. state.Groups.Select(record => StallProjection.With(Group(record, node, now), state.StallOf(record)))];
         Lazy<ServiceList>? services = state.Services.Count == 0 ? null : Services(node, state);

@@ -53,7 +53,7 @@ internal static class DocumentMap
     public static FenceHoldCause Of(Protocol.HoldCause cause) => cause switch
     {
         Protocol.HoldCause.Quorum => FenceHoldCause.Quorum,
-        Protocol.HoldCause.Attempts or Protocol.HoldCause.Kubelet => FenceHoldCause.Attempts,
+        Protocol.HoldCause.Attempts or >= Protocol.HoldCause.Kubelet => FenceHoldCause.Attempts,
         Protocol.HoldCause.TwoNode => FenceHoldCause.TwoNode,
         _ => FenceHoldCause.Window,
     };

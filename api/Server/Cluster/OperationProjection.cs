@@ -32,6 +32,7 @@ internal static class OperationProjection
             Held = operation.Hold == HoldCause.None ? null : new(DocumentMap.Of(operation.Hold), operation.HoldDetail)
             {
                 KubeletAnswers = operation.Hold == HoldCause.Kubelet ? true : null,
+                Kind = operation.Hold > HoldCause.Kubelet ? Membership.Words.Of(operation.Hold) : null,
             },
             OverriddenBy = DocumentMap.Optional(operation.OverriddenBy),
             OverrideReason = DocumentMap.Optional(operation.OverrideReason),

@@ -128,7 +128,7 @@ internal sealed partial class RuntimeCluster(
         OnLoopAsync<IReadOnlyList<FenceOperationDocument>>(
             (node, state, _) =>
             {
-                IEnumerable<FenceOperation> all = query.OpenOnly ? state.OpenOperations : state.Operations;
+                IEnumerable<FenceOperation> all = query.OpenOnly ? state.UnfinishedOperations : state.Operations;
                 return
                 [
                     .. (query.NewestFirst ? all.Reverse() : all)

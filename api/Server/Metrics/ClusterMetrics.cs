@@ -12,7 +12,8 @@ namespace Cluster.Api.Server.Metrics;
 /// </summary>
 internal sealed class ClusterMetrics
 {
-    private static readonly string[] s_causes = ["window", "quorum", "attempts", "two-node", "kubelet"];
+    private static readonly string[] s_causes =
+        ["window", "quorum", "attempts", "two-node", "kubelet", "repeat", "maintenance", "busy", "no-device", "reboots"];
 
     private static readonly KeyValuePair<NodeState, string>[] s_states =
     [
@@ -54,10 +55,11 @@ internal sealed class ClusterMetrics
             "cluster.fence.operations.held",
             () => Of(now => s_causes.Select(cause => new Measurement<int>(
                 now.OpenFenceOperations.Count(operation => operation.Held is { } held
-                    && (held.KubeletAnswers == true ? "kubelet" : Advice.Word(held.Cause)) == cause),
+                    && (held.KubeletAnswers == true ? "kubelet" : held.Kind ?? Advice.Word(held.Cause)) == cause),
                 new KeyValuePair<string, object?>("cause", cause)))),
             null,
-            "Fence operations that are held back, by cause: window, quorum, attempts, two-node, kubelet");
+            "Fence operations that are held back, by cause: window, quorum, attempts, two-node, kubelet, "
+                + "repeat, maintenance, busy, no-device, reboots");
         meter.CreateObservableGauge("cluster.fence.open.failures", () => Of(FailedAttempts), null, "Failed attempts of a node's open fence operation; absent if it has none");
         meter.CreateObservableGauge("cluster.node.state", () => Of(States), null, "1 for the state of a node's latest incarnation: absent, up, down, fenced, left; 0 otherwise");
         meter.CreateObservableGauge("cluster.build.info", () => Of(Build), null, "Always 1: the answering node, its version, and the highest feature level that it understands");

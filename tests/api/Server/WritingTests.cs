@@ -29,7 +29,15 @@ public sealed class WritingTests
         JsonElement operation = await ApiFixture.JsonAsync(response);
         Assert.Equal("seeking-evidence", operation.GetProperty("phase").GetString());
         Assert.Equal(
-            new FenceOpen { Node = 3, Kind = Membership.Protocol.FenceKind.Off, Reason = "smoke", Requester = "operator", IdempotencyKey = "key-1" },
+            new FenceOpen
+            {
+                Node = 3,
+                Kind = Membership.Protocol.FenceKind.Off,
+                Reason = "smoke",
+                Requester = "operator",
+                Cause = FenceCause.Operator,
+                IdempotencyKey = "key-1",
+            },
             sent!.FenceOpen);
         await api.GetAsync(response.Headers.Location!.ToString());
     }

@@ -13,7 +13,13 @@ internal static class NodeAdvice
         bool runsOnLeases = ReadinessAdvice.RunsOnLeases(view);
         foreach (NodeDocument node in view.Nodes)
         {
-            FenceOperationDocument? operation = operations[node.Name].LastOrDefault();
+            bool isUp = node.State == NodeState.Up;
+            if (isUp && operations[node.Name].FirstOrDefault(each => each.Held is not null) is { Held: { } hold } deferred)
+            {
+                yield return Spared(node, deferred, hold);
+            }
+
+            FenceOperationDocument? operation = operations[node.Name].LastOrDefault(each => !isUp || each.Held is null);
             bool isAwaited = awaited.Contains(node.Name);
             if (node is { State: NodeState.Down, FenceLevels.Count: 0 } && !isAwaited && runsOnLeases)
             {
@@ -246,6 +252,19 @@ internal static class NodeAdvice
                 _ => "bring another voter up, and fencing continues; this hold can't be overridden",
             });
     }
+
+    private static AttentionDocument Spared(NodeDocument node, FenceOperationDocument operation, FenceHoldDocument held) =>
+        Advice.Serious(
+            AttentionCauses.FencingHeld,
+            node.Name,
+            $"{node.Name} keeps running, and its fencing is held back",
+            $"{operation.Reason}; but {held.Detail}",
+            "repair the fault, which ends the operation; or " + held switch
+            {
+                { Cause: FenceHoldCause.Quorum or FenceHoldCause.TwoNode } => "bring another voter up, and fencing continues",
+                { Kind: "no-device" } => $"give {node.Name} a working fence device that stops its machine",
+                _ => $"have the machine powered off: clusterctl fence override {operation.Id} --reason TEXT",
+            });
 
     private static string TooWeak(NodeDocument node) => $"its evidence ({Proof(node)}) is weaker than a group requires";
 

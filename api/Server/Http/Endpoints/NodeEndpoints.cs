@@ -106,6 +106,7 @@ internal static class NodeEndpoints
                 Kind = DocumentMap.Of(body.Kind ?? FenceKind.Reboot),
                 Reason = reason,
                 Requester = RequestBody.Requester(body.Who),
+                Cause = FenceCause.Operator,
                 IdempotencyKey = key,
                 TolerateSinceIndex = body.TolerateSince ?? 0,
                 Incarnation = body.Incarnation ?? 0,
