@@ -48,6 +48,11 @@ internal abstract class Checker(World world)
     {
     }
 
+    /// <summary>A fence operation has taken effect. No later event has been passed on yet.</summary>
+    public virtual void FenceBegan(BegunFence fence)
+    {
+    }
+
     /// <summary>A daemon hands an order to its agent.</summary>
     public virtual void Ordered(FenceOrder order, Daemon executor)
     {

@@ -16,6 +16,7 @@ internal sealed class CheckerSet
     private readonly World _world;
     private readonly CommittedLogChecker _log;
     private readonly OneTruthChecker _truth;
+    private readonly FenceLog _fences;
     private readonly Checker[] _all;
 
     public CheckerSet(World world)
@@ -24,6 +25,7 @@ internal sealed class CheckerSet
         Facts = new Facts();
         _log = new CommittedLogChecker(world);
         _truth = new OneTruthChecker(world);
+        _fences = new FenceLog(FenceBegan);
         Reads = new ReadChecker(world);
         Evidence = new EvidenceChecker(world, Facts);
         Restarts = new RestartChecker(world, Facts);
@@ -36,6 +38,7 @@ internal sealed class CheckerSet
         _all =
         [
             Evidence,
+            new LastResortChecker(world, _fences),
             new LeaderChecker(world),
             new LeaseChecker(world, Facts),
             new BootstrapChecker(world),
@@ -56,7 +59,7 @@ internal sealed class CheckerSet
             new VoterChecker(world),
             new FalseRollbackChecker(world),
             .. Of(world, Facts),
-            new GovernorChecker(world),
+            new GovernorChecker(world, _fences),
             new PathChecker(world),
             new UnfencingChecker(world),
             Restarts,
@@ -145,6 +148,7 @@ internal sealed class CheckerSet
         bool first = _log.Observe(at, entry);
         if (first)
         {
+            _fences.Committed(entry);
             _world.Trace.Mix(entry.Payload.Span);
             if (_world.Trace.HasText)
             {
@@ -175,6 +179,11 @@ internal sealed class CheckerSet
             _world.Trace.Line(at.Machine.Number, $"event {clusterEvent}");
         }
 
+        if (first)
+        {
+            _fences.Observe(clusterEvent, _world.Now);
+        }
+
         foreach (Checker checker in _all)
         {
             checker.EventSeen(at, clusterEvent, first);
@@ -199,6 +208,7 @@ internal sealed class CheckerSet
 
     public void Stepped(Daemon daemon)
     {
+        _fences.Flush();
         Facts.Stepped(daemon);
         foreach (Checker checker in _all)
         {
@@ -217,8 +227,11 @@ internal sealed class CheckerSet
         }
     }
 
+    private void FenceBegan(BegunFence fence) => Array.ForEach(_all, checker => checker.FenceBegan(fence));
+
     public void Ordered(FenceOrder order, Daemon executor)
     {
+        _fences.Flush();
         foreach (Checker checker in _all)
         {
             checker.Ordered(order, executor);

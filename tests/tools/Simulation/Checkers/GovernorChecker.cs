@@ -15,7 +15,7 @@ namespace Cluster.Simulation.Checkers;
 /// A node that commits many entries at once shows them, and what they led to, when all are applied: from where on the governor is in force, and what it allows, is told by the log's
 /// order. What began before counts for nothing, as a build that knows no governor would not have counted it.
 /// </remarks>
-internal sealed class GovernorChecker(World world) : Checker(world)
+internal sealed class GovernorChecker(World world, FenceLog fences) : Checker(world)
 {
     private static readonly FencePolicy s_defaults = new();
 
@@ -65,10 +65,11 @@ internal sealed class GovernorChecker(World world) : Checker(world)
             Fail($"{executor.Machine.Name} has {order.Target} switched off by its own attempt {order.Attempt} although operation {operation.Id} has failed as often as it may");
         }
 
-        if (operation is null || (operation is { IsAskedFor: false, Attempts.Count: 0 } && !_waived.Contains(operation.Id.Value)))
+        ulong known = state.AppliedIndex.Value;
+        if (operation is null || (operation.Attempts.Count == 0 && CountsAtFirstAttempt(operation.Id.Value, known)))
         {
             string what = $"{executor.Machine.Name}'s own attempt {order.Attempt} on {order.Target}";
-            RequireRoom(what, state.AppliedIndex.Value, target.Id.Value);
+            RequireRoom(what, known, target.Id.Value);
         }
     }
 
@@ -107,7 +108,7 @@ internal sealed class GovernorChecker(World world) : Checker(world)
                 _limits.Add((clusterEvent.Index, max, fencing.WindowMs == 0 ? s_defaults.Window : TimeSpan.FromMilliseconds(fencing.WindowMs)));
                 break;
             case ClusterEvent.KindOneofCase.FenceAttemptStarted when clusterEvent.FenceAttemptStarted.Action == AttemptAction.SwitchOff:
-                Begins(at, clusterEvent.FenceAttemptStarted, clusterEvent);
+                Begins(clusterEvent.FenceAttemptStarted, clusterEvent);
                 break;
             case ClusterEvent.KindOneofCase.FenceAttemptEnded when clusterEvent.FenceAttemptEnded is { Action: AttemptAction.SwitchOff, Succeeded: false } ended:
                 Failed(ended, clusterEvent.Index);
@@ -116,6 +117,19 @@ internal sealed class GovernorChecker(World world) : Checker(world)
                 break;
         }
     }
+
+    /// <summary>The fence of a running node counts from when it ends that node's lease.</summary>
+    public override void FenceBegan(BegunFence fence)
+    {
+        if (fence is { IsAutomatic: true, Request: not null } && fence.Index > fences.GatedFrom)
+        {
+            RequireRoom($"f{fence.Opened.Operation}", fence.Index, fence.Opened.Node);
+            _begun.Add((fence.Index, fence.At, fence.Opened.Node));
+        }
+    }
+
+    private bool CountsAtFirstAttempt(ulong operation, ulong index) =>
+        !_waived.Contains(operation) && fences.IsForSilence(operation, index);
 
     private void Failed(FenceAttemptEndedEvent ended, ulong index)
     {
@@ -126,7 +140,7 @@ internal sealed class GovernorChecker(World world) : Checker(world)
         }
     }
 
-    private void Begins(Daemon at, FenceAttemptStartedEvent started, ClusterEvent told)
+    private void Begins(FenceAttemptStartedEvent started, ClusterEvent told)
     {
         ulong index = told.Index;
         if (_held.Contains(started.Operation))
@@ -139,9 +153,7 @@ internal sealed class GovernorChecker(World world) : Checker(world)
             RequireAttemptLeft(started, told.AtUnixMs);
         }
 
-        bool isCounted = started.Attempt == 1
-            && !_waived.Contains(started.Operation)
-            && at.Core.State.FindOperation(new OperationId(started.Operation)) is { IsAskedFor: false };
+        bool isCounted = started.Attempt == 1 && CountsAtFirstAttempt(started.Operation, index);
         if (!isCounted || index < _governedFrom)
         {
             return;

@@ -1,4 +1,3 @@
-using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -30,14 +29,14 @@ internal sealed class MaintenanceChecker(World world) : Checker(world)
             case ClusterEvent.KindOneofCase.NodeRemoved:
                 _maintained.Remove(clusterEvent.NodeRemoved.Node);
                 break;
-            case ClusterEvent.KindOneofCase.FenceOpened:
-                FenceOpenedEvent opened = clusterEvent.FenceOpened;
-                if (opened.Requester == FenceOperation.ByCluster && opened.Kind != FenceKind.On && _maintained.Contains(opened.Node))
-                {
-                    Fail($"the cluster has {opened.Name} fenced ({opened.Reason}), which is in maintenance");
-                }
+        }
+    }
 
-                break;
+    public override void FenceBegan(BegunFence fence)
+    {
+        if (fence.IsAutomatic && _maintained.Contains(fence.Opened.Node))
+        {
+            Fail($"the cluster has {fence.Opened.Name} fenced ({fence.Opened.Reason}), which is in maintenance");
         }
     }
 }

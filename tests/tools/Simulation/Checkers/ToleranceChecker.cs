@@ -49,13 +49,12 @@ internal sealed class ToleranceChecker(World world, Facts facts) : Checker(world
         }
     }
 
+    public override void FenceBegan(BegunFence fence) => _ending.Add(fence.Opened.Incarnation);
+
     public override void EventSeen(Daemon at, ClusterEvent clusterEvent, bool first)
     {
         switch (first ? clusterEvent : null)
         {
-            case { FenceOpened: { Kind: not FenceKind.On } opened }:
-                _ending.Add(opened.Incarnation);
-                break;
             case { NodeDown: { } down }:
                 if (_verdicts.Contains(clusterEvent.Index))
                 {

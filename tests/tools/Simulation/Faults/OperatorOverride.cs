@@ -1,3 +1,4 @@
+using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -14,7 +15,10 @@ internal sealed class OperatorOverride : MembershipFault
     /// <summary>Lets the oldest operation go on that waits for that.</summary>
     public static void LetGoOn(World world, Daemon daemon)
     {
-        if (daemon.Core.State.OpenOperations.FirstOrDefault(operation => operation.Hold is HoldCause.Window or HoldCause.Attempts) is { } held)
+        // The override for a running node may be refused for the quorum until the silent ones are back.
+        ClusterState state = daemon.Core.State;
+        if (state.OpenOperations.Concat(state.DeferredOperations).FirstOrDefault(
+            operation => operation.Hold is HoldCause.Window or HoldCause.Attempts or HoldCause.Repeat) is { } held)
         {
             daemon.Submit(
                 new Command { FenceOverride = new FenceOverride { Operation = held.Id.Value, Who = "operator", Reason = "the room burns" } },

@@ -85,13 +85,14 @@ internal sealed class Recovery(World world)
         }
     }
 
-    /// <summary>An operator lets go on what has used up its attempts; the rest goes on by itself.</summary>
+    /// <summary>An operator lets go on what has used up its attempts, or costs a second machine, and no more.</summary>
     private void LetGoOn()
     {
         if (world.Now >= _overrideAt && Faults.Victim.Leader(world)?.Daemon is { } leader)
         {
             _overrideAt = world.Now + SimTime.Seconds(1);
-            if (leader.Core.State.OpenOperations.Any(operation => operation.Hold == Membership.Protocol.HoldCause.Attempts))
+            if (leader.Core.State.UnfinishedOperations.Any(
+                operation => operation.Hold is Membership.Protocol.HoldCause.Attempts or Membership.Protocol.HoldCause.Repeat))
             {
                 Faults.OperatorOverride.LetGoOn(world, leader);
             }
@@ -133,7 +134,7 @@ internal sealed class Recovery(World world)
         }
 
         FencePolicy policy = leader.Core.State.Settings.Values.Fencing;
-        foreach (FenceOperation operation in leader.Core.State.OpenOperations)
+        foreach (FenceOperation operation in leader.Core.State.UnfinishedOperations)
         {
             if (operation.Hold == Membership.Protocol.HoldCause.Window && _paced.Add(operation.Node.Value))
             {
