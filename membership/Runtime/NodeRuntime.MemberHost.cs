@@ -18,14 +18,19 @@ public sealed partial class NodeRuntime
         .SelectMany(group => group.Members.Select(each => each.Member).Concat(group.Departed.Where(each => !each.Clean).Select(each => each.Member)))
         .FirstOrDefault(each => each.Id == member)?.Incarnation;
 
+    private static string GroupOf(ClusterState state, MemberId member) => state.Groups.FirstOrDefault(group =>
+        group.Members.Any(each => each.Member.Id == member) || group.Departed.Any(each => each.Member.Id == member))?.Name ?? "";
+
     /// <summary>A request that lay here until a quorum came back would fence a node whose holder has long let go, so none is left waiting.</summary>
     private async Task<bool> FenceSelfAsync(MemberId member, string reason, CancellationToken cancellation)
     {
-        (FenceKind kind, Incarnation? incarnation) = await ReadAsync(
-            (node, _) => (node.Settings.Fencing.OnDown, UnprovenIncarnation(node.State, member)), cancellation).ConfigureAwait(false);
+        (FenceKind kind, Incarnation? incarnation, string group) = await ReadAsync(
+            (node, _) => (node.Settings.Fencing.OnDown, UnprovenIncarnation(node.State, member), GroupOf(node.State, member)),
+            cancellation).ConfigureAwait(false);
         if (incarnation is { } meant && BootTime.Now < LeaseDeadline)
         {
             var open = new FenceOpen { Node = _options.Self.Value, Incarnation = meant.Value, Kind = kind, Reason = reason, Requester = FenceOperation.ByCluster };
+            (open.Cause, open.Group) = (FenceCause.LateHolder, group);
             using var unwanted = new CancellationTokenSource(TimeSpan.FromSeconds(1));
             try
             {

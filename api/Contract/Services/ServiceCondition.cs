@@ -17,6 +17,9 @@ public sealed record ServiceCondition
     /// <summary>The round in which the node last gave up on the service; 0 if it never has.</summary>
     public ulong FailedRound { get; init; }
 
+    /// <summary>True from a start until every resource has passed a check; absent otherwise.</summary>
+    public bool? Unchecked { get; init; }
+
     /// <summary>The recent restarts on that node.</summary>
     public int Restarts { get; init; }
 

@@ -35,6 +35,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
     private bool _hasStarted;
     private bool _runsEverywhere;
 
+    private bool _hasPassedChecks;
     private int _nextCheck;
     private MonotonicTime? _freeSince;
     private MonotonicTime _checkAt = MonotonicTime.DistantPast;
@@ -166,6 +167,8 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         }
 
         _nextCheck = action.Order.Action == ResourceAction.Check && !isStopping ? (action.Index + 1) % chain.Count : 0;
+        _hasPassedChecks = action.Order.Action == ResourceAction.Check && !isStopping && !hasFailed
+            && (_hasPassedChecks || _nextCheck == 0);
         _checkAt = _nextCheck > 0 ? here.Now : here.Now + TimeSpan.FromMilliseconds(action.Order.CheckEveryMs);
     }
 
@@ -287,9 +290,13 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             effects.Notes.Add($"{service.Name}: {Describe(phase)}");
         }
 
+        // An older daemon drops the mark, which must not make the report repeat.
+        ServiceReportDocument? last = ServicePlacement.ReportOf(service, here.Host.Name);
+        bool isChecked = _hasPassedChecks || last?.Condition is { Phase: ServicePhase.Running, Unchecked: null };
         var condition = new ServiceCondition
         {
             Phase = phase,
+            Unchecked = phase == ServicePhase.Running && !isChecked ? true : null,
             Revision = _revision,
             HeldRound = claims ? service.Definition.Round : _heldRound,
             FailedRound = _failures.FailedRound,
@@ -298,7 +305,6 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         };
         bool fences = _asksForFence && holds && chain.WarrantsFence && !IsFenceUseless(service, here)
             && service.Definition.Spec.OnStopFailure != StopFailurePolicy.Block;
-        ServiceReportDocument? last = ServicePlacement.ReportOf(service, here.Host.Name);
         bool isKnown = _hasReported && last is { Current: true } && last.Condition == condition
             && keeps == holds && keeps == _isConfirmed && !fences;
         if (isKnown || _request is not null || here.Now < _reportAt || here.WithoutLease is not null)

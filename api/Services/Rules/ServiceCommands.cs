@@ -54,6 +54,8 @@ public static class ServiceCommands
             BasedOn = report.BasedOn,
             ServiceVersion = report.ServiceVersion,
             Holds = report.Holds,
+            Works = report.Condition is { Phase: ServicePhase.Running, Unchecked: not true },
+            IsUnblocked = report.Condition.Phase != ServicePhase.Blocked,
             Value = JsonSerializer.Serialize(report.Condition, ApiJson.Default.ServiceCondition),
             FenceReason = report.Fence ? $"service {name} can't be stopped: {report.Condition.Problem}" : "",
         },
