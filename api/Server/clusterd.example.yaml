@@ -84,6 +84,7 @@ quorum:
 groups:
   ackDeadline: 60s            # how long a member may take to acknowledge a generation, unless its group sets its own deadline
   lateMember: expel           # or fence: what happens to a member that takes longer
+  killAfter: 15s              # until a hung lock manager, or a program that holds up a stop, is ended; 0s waits
 
 limits:
   eventsRetained: 65536       # fewer if they average over 256 bytes and exceed 16 MB in total

@@ -17,7 +17,9 @@ internal static class Diagnosis
         new("certificates", _ => "none expires soon", true, _ => []),
         new("fencing", _ => "every node could be fenced now", false, FencingCheck.Run) { NeedsQuorum = true },
         new("versions", examination => $"all run {examination.Cluster.Version}", true, VersionCheck.Run),
-        new("settings", _ => SettingsCheck.Fine, true, found => SettingsCheck.Run(found.Reports.Select(each => (each.Node, each.Settings)))),
+        new("settings", _ => SettingsCheck.Fine, true, found => SettingsCheck
+            .Run(found.Reports.Select(each => (each.Node, each.Settings)))
+            .Concat(SettingsCheck.Recommend(found.Reports[0].Settings))),
         new("set-aside", _ => "no node is in maintenance or draining", false, SetAsideCheck.Run) { NeedsQuorum = true },
         new("reach", _ => "every node that is up answered", false, ReachCheck.Run) { NeedsQuorum = true },
     ];

@@ -145,6 +145,12 @@ public sealed record GroupValues
 
     /// <summary>What happens to a member that takes longer: <c>expel</c> or <c>fence</c>, unless its group sets that.</summary>
     public string? LateMember { get; init; }
+
+    /// <summary>
+    /// How long a program may hang as a lock manager, or keep its node from stopping, before its daemon ends it. With 0 the
+    /// daemon waits. A new cluster starts with 15 s.
+    /// </summary>
+    public uint? KillAfterMs { get; init; }
 }
 
 /// <summary>How much history each node keeps.</summary>

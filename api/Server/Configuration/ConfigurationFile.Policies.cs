@@ -63,7 +63,8 @@ internal static partial class ConfigurationFile
     /// <summary>Reads a section that has settings only.</summary>
     private static ClusterSettings ReadSection(YamlMap map, SettingSection section, List<NodeEntry> nodes)
     {
-        ClusterSettings settings = ReadRows(map, section, ClusterSettings.Default, nodes);
+        ClusterSettings initial = new() { Groups = new GroupPolicy { KillAfter = GroupPolicy.InitialKillAfter } };
+        ClusterSettings settings = ReadRows(map, section, initial, nodes);
         map.Close();
         return settings;
     }

@@ -108,6 +108,8 @@ public sealed class DoctorTests
             var trio = new Trio(each[0], each[1], each[2]);
             for (int at = 0; at < each.Length; at++)
             {
+                var settings = each[at].Cluster.Settings;
+                settings[0] = settings[0] with { Values = new() { Groups = new() { KillAfter = TimeSpan.FromSeconds(15) } } };
                 string url = each[at].Address.ToString();
                 trio.Change(at, node => node with { ApiUrl = url, Readiness = FenceReadiness.Ready, FenceLevels = [1] });
             }

@@ -44,7 +44,11 @@ public sealed class SettingsTableTests
 
     private static string Default(string profile, string section, string setting)
     {
-        ClusterSettings settings = ClusterSettings.Default with { Timing = ClusterSettings.InitialTimingOf(profile)! };
+        ClusterSettings settings = ClusterSettings.Default with
+        {
+            Timing = ClusterSettings.InitialTimingOf(profile)!,
+            Groups = new GroupPolicy { KillAfter = GroupPolicy.InitialKillAfter },
+        };
         JsonNode? value = JsonSerializer.SerializeToNode(
             SettingsMap.Values(settings, profile, new NodeNumbers([])), ApiJson.Default.SettingsValues)![section]![setting];
         return value?.ToString() switch

@@ -48,7 +48,8 @@ public sealed class ConfigurationTests
         DaemonConfiguration read = Parse(text);
         Assert.Equal(2, read.Devices.Count);
         Assert.Equal(new PeerTlsFiles("/etc/cluster/pki/ca.crt", "/etc/cluster/pki/n1.crt", "/etc/cluster/pki/n1.key"), read.PeerTls);
-        Assert.Equal((new QuorumPolicy(), new GroupPolicy(), new HistoryLimits()), (read.Quorum, read.Groups, read.Limits));
+        GroupPolicy groups = new() { KillAfter = TimeSpan.FromSeconds(15) };
+        Assert.Equal((new QuorumPolicy(), groups, new HistoryLimits()), (read.Quorum, read.Groups, read.Limits));
         Assert.True(read.IsFounder);
         foreach (string key in new[] { "joined", "caKey", "twoNodePriority", "twoNodeFavoured", "allowPlainRemote", "startupGrace", "clockRateBound", "attemptDeadline", "retryMin", "retryMax", "logLevel", "plugIns", "identities", "attemptsMax", "windowMax", "probeEvery" })
         {
@@ -123,7 +124,9 @@ public sealed class ConfigurationTests
                 TwoNodePriority = "weight", TwoNodeFavoured = new NodeId(2), NoQuorum = NoQuorumPolicy.Stop,
             },
             read.Quorum);
-        Assert.Equal((new GroupPolicy { AckDeadline = TimeSpan.FromSeconds(20), LateMember = LateMember.Fence }, new HistoryLimits { EventsRetained = 2000, OperationsRetained = 200 }), (read.Groups, read.Limits));
+        GroupPolicy groups = new() { AckDeadline = TimeSpan.FromSeconds(20), LateMember = LateMember.Fence };
+        Assert.Equal(groups with { KillAfter = GroupPolicy.InitialKillAfter }, read.Groups);
+        Assert.Equal(new HistoryLimits { EventsRetained = 2000, OperationsRetained = 200 }, read.Limits);
         Assert.Equal(
             MembershipTiming.Wan with { Tolerance = TimeSpan.FromSeconds(10) },
             Parse(Good.Replace("timing: lan", "timing: wan", StringComparison.Ordinal)).Timing);

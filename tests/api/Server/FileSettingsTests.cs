@@ -48,6 +48,15 @@ public sealed class FileSettingsTests
         Assert.Contains("clusterctl settings set timing.lease=900ms", finding.Remedy, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_new_cluster_ends_processes_and_doctor_recommends_that_to_one_that_waits()
+    {
+        Assert.Empty(SettingsCheck.Recommend(SettingsMap.Document(InForce(""), s_nodes)));
+
+        SettingsDocument waits = SettingsMap.Document(InForce("groups: { killAfter: 0s }"), s_nodes);
+        Assert.EndsWith("groups.killAfter=15s", Assert.Single(SettingsCheck.Recommend(waits)).Remedy, StringComparison.Ordinal);
+    }
+
     private static SettingsView InForce(string text)
     {
         Membership.Protocol.Settings form = Read(text).Values.ToSettings();

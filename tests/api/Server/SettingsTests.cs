@@ -25,7 +25,7 @@ public sealed class SettingsTests
         SettingsDocument settings = JsonSerializer.Deserialize(await response.Content.ReadAsStringAsync(), ApiJson.Default.SettingsDocument)!;
         Assert.Equal((1ul, "configuration of n1", "lan", 700u), (settings.Version, settings.Who, settings.Values.Timing!.Profile, settings.Values.Timing.LeaseMs));
         Assert.All(SettingsKeys.Flatten(settings.Values), each => Assert.NotNull(each.Value));
-        Assert.Equal(33, SettingsKeys.Flatten(settings.Values).Count);
+        Assert.Equal(34, SettingsKeys.Flatten(settings.Values).Count);
         Assert.Empty(SettingsKeys.Flatten(settings.Given));
     }
 
@@ -128,6 +128,20 @@ public sealed class SettingsTests
         api.Cluster.OnSubmit = (_, _) => Task.FromResult(new CommandOutcome(OutcomeCode.Conflict, 1, 0, "version 9 is in force"));
         using HttpResponseMessage raced = await api.SendAsync(HttpMethod.Patch, Path, """{"who":"Ada","set":{"limits":{"eventsRetained":7000}}}""");
         await ApiFixture.AssertProblemAsync(raced, 412, "changed-meanwhile");
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("clusterctl/0.8.0", false)]
+    [InlineData("clusterctl/0.9.0", true)]
+    public async Task A_released_clusterctl_gets_no_setting_that_it_would_refuse(string caller, bool isShown)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        await ChangeAsync(api, """{"who":"Ada","set":{"groups":{"killAfterMs":8000}}}""");
+        api.Client.DefaultRequestHeaders.UserAgent.Clear();
+        api.Client.DefaultRequestHeaders.UserAgent.TryParseAdd(caller);
+
+        Assert.Equal(isShown, (await api.Client.GetStringAsync(Path)).Contains("killAfterMs", StringComparison.Ordinal));
     }
 
     [Fact]

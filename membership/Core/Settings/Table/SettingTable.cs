@@ -151,6 +151,11 @@ public static class SettingTable
             v => v.LateMember, (v, x) => v with { LateMember = x }, f => f.LateMember, (f, x) => f.LateMember = x)
             with { Words = Words(LateMember.Expel, LateMember.Fence) },
 
+        // No level, like the tolerance, and so no bounds: older builds keep the field unread, and the state never acts on it.
+        s_groups.Row("killAfter", "time after which a process at fault is ended",
+            v => v.KillAfter, (v, x) => v with { KillAfter = x }, f => f.KillAfterMs, (f, x) => f.KillAfterMs = x)
+            with { IsZeroUnlessStored = true },
+
         s_limits.Row("eventsRetained", "events retained",
             v => v.EventsRetained, (v, x) => v with { EventsRetained = x },
             f => f.EventsRetained, (f, x) => f.EventsRetained = x)
