@@ -58,6 +58,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         Log.Waiting(_logger, $"clusterd at {settings.MemberSocket}");
         Task<MembershipClient> connected = MembershipClient.ConnectAsync(settings.MemberSocket, signal);
         MembershipClient client = await WithoutHoldingUpBootAsync(connected, "clusterd", signal).ConfigureAwait(false);
+        _ = client.ReportUntilDisposedAsync();
         if (client.Current.Self.Value > int.MaxValue)
         {
             return Refuse($"the kernel takes node ids up to {int.MaxValue}, not {client.Current.Self.Value}; add the node again");

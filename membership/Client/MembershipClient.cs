@@ -128,4 +128,15 @@ public sealed class MembershipClient : IMembershipClient
         _session.Dispose();
         _disposed.Dispose();
     }
+
+    /// <summary>For the cluster's own programs: has the daemon kill this process if it hangs while it is in no group.</summary>
+    internal async Task ReportUntilDisposedAsync()
+    {
+        CancellationToken disposed = _disposed.Token;
+        while (!disposed.IsCancellationRequested)
+        {
+            _session.Post(new Protocol.ClientMessage { Report = new Protocol.Report() });
+            await Task.Delay(TimeSpan.FromSeconds(4), disposed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 }

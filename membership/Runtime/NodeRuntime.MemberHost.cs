@@ -45,6 +45,21 @@ public sealed partial class NodeRuntime
         return incarnation is not null;
     }
 
+    /// <summary>The command that follows from the end of a process also names it in the history.</summary>
+    private Command WithEndedProcesses(Command command)
+    {
+        if (command.GroupLeave is { } leave)
+        {
+            leave.Ended = _ender.TakeNote(new MemberId(leave.Member));
+        }
+        else if (command.GroupJoin is { Adopts: true } join)
+        {
+            join.Ended = _ender.TakeNote(MemberId.None, new ProcessIdentity(join.FormerProcessId, join.FormerProcessStart));
+        }
+
+        return command;
+    }
+
     private sealed class MemberHost(NodeRuntime runtime) : IMemberHost
     {
         public string ClusterId => runtime._options.ClusterId;
@@ -59,7 +74,7 @@ public sealed partial class NodeRuntime
             runtime.ReadAsync(static (node, _) => MemberSnapshots.Of(node.State), cancellation);
 
         public Task<CommandOutcome> SubmitAsync(Command command, CancellationToken cancellation, CancellationToken unwanted) =>
-            runtime.SubmitAsync(command, cancellation, unwanted);
+            runtime.SubmitAsync(runtime.WithEndedProcesses(command), cancellation, unwanted);
 
         public uint FeatureLevel => runtime.Status.FeatureLevel;
 
@@ -72,7 +87,13 @@ public sealed partial class NodeRuntime
         public Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation) =>
             runtime.ReadAsync((node, _) => UnprovenMember.AllOf(node.State, incarnation), cancellation);
 
-        public void Report(LocalMemberReport report) => runtime.Inbox.Post(new MemberReportedCall(report));
+        public void Heard(MemberSession session) => runtime._hangs.Heard(session);
+
+        public void Report(LocalMemberReport report)
+        {
+            runtime._hangs.Heard(report);
+            runtime.Inbox.Post(new MemberReportedCall(report));
+        }
 
         public Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation) =>
             runtime._admission.FindObjectionAsync(join, cancellation);

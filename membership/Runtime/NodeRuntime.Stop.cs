@@ -1,6 +1,8 @@
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Runtime.Processes;
+using Cluster.Runtime.Restarts;
 
 namespace Cluster.Runtime;
 
@@ -19,8 +21,9 @@ public sealed partial class NodeRuntime
     public Task Left => _effects.Left.Task;
 
     /// <summary>
-    /// Stops in good order: waits up to 5 s for a join under way to be decided, and as long for local processes to leave their groups (15 s for holders), leaves the cluster, ends. When the
-    /// join stays undecided, processes remain, or no majority takes the farewell within 5 s, it ends without leaving: the cluster declares the node down and fences it.
+    /// Stops in good order: waits up to 5 s for a join under way to be decided, waits for local processes to leave their groups
+    /// or ends them (<see cref="GroupPolicy.KillAfter"/>), leaves the cluster, ends. When the join stays undecided, members
+    /// remain that no exit would remove, or no majority takes the farewell within 5 s, it ends without leaving, and is fenced.
     /// </summary>
     /// <param name="cancellation">Cuts the waiting short.</param>
     /// <returns>True when the node left in good order, or was stranded and holds nothing.</returns>
@@ -68,6 +71,8 @@ public sealed partial class NodeRuntime
             await engine.DisposeAsync().ConfigureAwait(false);
         }
 
+        _hangs.Dispose();
+        await _watches.AllAsync().ConfigureAwait(false);
         _logThread.Stop();
         _snapshots.Halt();
         await _inspector.DisposeAsync().ConfigureAwait(false);
@@ -213,33 +218,40 @@ public sealed partial class NodeRuntime
         }
     }
 
-    /// <summary>Waits until no process of this node is in a group, within bounded time.</summary>
+    /// <summary>Waits until no process of this node is in a group, or until more waiting would not help.</summary>
     /// <returns>The members that remain, in words; empty for none.</returns>
     private async Task<string> WaitForMembersAsync(TimeSpan minWait, CancellationToken cancellation)
     {
         MonotonicTime start = Client.BootTime.Now;
         using var over = new CancellationTokenSource();
         Task? releases = null;
+        var blockers = new StopBlockers(_holders, _ender, _members.IsStaying);
+        (MonotonicTime tickAt, string logged) = (start, "");
         _holders.DropGuards();
         try
         {
             while (true)
             {
                 string members = await ReadAsync((node, _) => LocalMembersOf(node), cancellation).ConfigureAwait(false);
-                if (await ReadAsync(IsAwaitedInShutdown, cancellation).ConfigureAwait(false))
+                MonotonicTime now = Client.BootTime.Now;
+                bool isTick = now >= tickAt;
+                tickAt = isTick ? now + TimeSpan.FromSeconds(1) : tickAt;
+                if (await ReadAsync(IsAwaitedInShutdown, cancellation).ConfigureAwait(false)
+                    || (isTick && await WaitsForProcessesAsync(blockers, cancellation).ConfigureAwait(false)))
                 {
-                    start = Client.BootTime.Now;
+                    start = now;
                 }
 
                 TimeSpan wait = _members.Members.Count > 0 ? s_memberPatience : s_holderPatience;
-                if (members.Length == 0 || Client.BootTime.Now >= start + (wait > minWait ? wait : minWait))
+                if (members.Length == 0 || now >= start + (wait > minWait ? wait : minWait))
                 {
                     return members;
                 }
 
-                if (releases is null)
+                releases ??= _members.TakeReleasesAsync(_options.StopSocketPath, over.Token);
+                if (isTick && members != logged)
                 {
-                    releases = _members.TakeReleasesAsync(_options.StopSocketPath, over.Token);
+                    logged = members;
                     RuntimeLog.WaitsForMembers(_logger, members);
                 }
 
@@ -251,6 +263,18 @@ public sealed partial class NodeRuntime
             await over.CancelAsync().ConfigureAwait(false);
             await (releases ?? Task.CompletedTask).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>No exit lets a node leave that has no quorum, or whose kernel or services hold something.</summary>
+    private async Task<bool> WaitsForProcessesAsync(StopBlockers blockers, CancellationToken cancellation)
+    {
+        (bool canLeave, List<UnprovenMember> members, TimeSpan killAfter) = await ReadAsync(
+            static (node, now) => (
+                now - node.Settings.Timing.Tolerance < node.LeaseDeadline && HeldByMachine(node.State, node.Incarnation) is "",
+                UnprovenMember.AllOf(node.State, node.Incarnation),
+                node.Settings.Groups.KillAfter),
+            cancellation).ConfigureAwait(false);
+        return canLeave && blockers.Tick(members, killAfter);
     }
 
     private static string LocalMembersOf(ClusterNode node)

@@ -48,6 +48,9 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     private readonly FenceRunner _fences;
     private readonly HolderRegistry _holders;
     private readonly ExitProver _exits;
+    private readonly ProcessEnder _ender;
+    private readonly HangWatch _hangs;
+    private readonly OwnedTasks _watches;
     private readonly MembershipFile _memberships;
     private readonly TimingStore _timings;
     private readonly EffectCarrier _effects;
@@ -84,7 +87,14 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _logThread = new LogThread(
                 _log, Inbox.PostPersisted, LogSynced, e => Fail("the log on disk", e));
             _snapshots = new SnapshotThread(_log.Snapshots, SnapshotSaved, SnapshotNotSaved, e => Fail("the snapshots on disk", e), _logger);
-            _holders = new HolderRegistry(new HolderFiles(options.DataDirectory, NodeFactory.BootIdOf(options)), FenceSelfAsync, _logger);
+            _ender = new ProcessEnder(_logger);
+            _hangs = new HangWatch(this, _ender);
+            _watches = new OwnedTasks(_logger);
+            var holderFiles = new HolderFiles(options.DataDirectory, NodeFactory.BootIdOf(options));
+            _holders = new HolderRegistry(holderFiles, FenceSelfAsync, _logger)
+            {
+                Kill = holder => _ender.End(holder.Member, holder.Process, "did not release its lost locks", asksFirst: false),
+            };
             _exits = new ExitProver(member => Inbox.Post(new MemberExitedCall(member)), _logger, _holders);
             _fences = new FenceRunner(driver, Report, _logger)
             {
@@ -128,6 +138,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
         {
             _log.Dispose();
             _metrics.Dispose();
+            _hangs?.Dispose();
             _links?.DisposeAsync().AsTask().GetAwaiter().GetResult();
             throw;
         }
@@ -248,6 +259,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
         runtime._logThread.Start();
         runtime._snapshots.Start();
         runtime._loop.Start();
+        runtime._watches.Own(runtime._hangs.RunAsync());
         return runtime;
     }
 

@@ -204,6 +204,7 @@ internal static class Program
             MembershipClient.ConnectAsync(membershipSocket, start), $"clusterd at {membershipSocket}", logger).ConfigureAwait(false);
         await using (membership.ConfigureAwait(false))
         {
+            _ = membership.ReportUntilDisposedAsync();
             Lockd lockd = await LoggingWaitAsync(
                 Lockd.StartAsync(membership, settings, logger, IsForGood, start), "the join of its lock spaces", logger)
                 .ConfigureAwait(false);

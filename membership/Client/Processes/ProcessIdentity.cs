@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Cluster.Linux;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Client.Processes;
 
@@ -52,10 +53,26 @@ internal readonly record struct ProcessIdentity(int Id, ulong StartTicks)
     }
 
     /// <summary>Sends SIGKILL, unless it has ended; false if that is not permitted.</summary>
-    public bool TryKill() => HasEnded() || Libc.kill(Id, Libc.SIGKILL) == 0 || Marshal.GetLastPInvokeError() == Libc.ESRCH;
+    public bool TryKill() => TrySignal(Libc.SIGKILL);
+
+    /// <summary>The same with SIGTERM.</summary>
+    public bool TryTerminate() => TrySignal(Libc.SIGTERM);
 
     /// <inheritdoc/>
     public override string ToString() => $"process {Id} (started at tick {StartTicks})";
+
+    // The descriptor is opened before the start time is compared, so the signal can't reach a later process with this number.
+    // Where the kernel or a seccomp filter refuses one, kill(2) follows the comparison at once.
+    private bool TrySignal(int signal)
+    {
+        nint descriptor = Libc.syscall(Libc.SYS_pidfd_open, Id, 0, 0, 0);
+        using SafeFileHandle owned = new(descriptor, ownsHandle: descriptor >= 0);
+        bool isSent = IsProcOwn && Of(Id) == this
+            && (descriptor >= 0
+                ? Libc.syscall(Libc.SYS_pidfd_send_signal, descriptor, signal, 0, 0)
+                : Libc.kill(Id, signal)) == 0;
+        return isSent || HasEnded();
+    }
 
     private static Sight Look(int id, out ulong start, out bool dead)
     {

@@ -13,6 +13,8 @@ internal static unsafe partial class Libc
     public const int SIGSTOP = 19;
     public const int SIG_BLOCK = 0;
     public const int SIG_UNBLOCK = 1;
+    public const int SYS_pidfd_send_signal = 424;
+    public const int SYS_pidfd_open = 434;
 
     /// <summary>The size of <c>siginfo_t</c> in integers.</summary>
     public const int SignalInformationWords = 32;
@@ -31,6 +33,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport(Library, SetLastError = true)]
     public static partial int kill(int process, int signal);
+
+    [LibraryImport(Library, SetLastError = true)]
+    public static partial nint syscall(nint number, nint first, nint second, nint third, nint fourth);
 
     [LibraryImport(Library)]
     public static partial int raise(int signal);

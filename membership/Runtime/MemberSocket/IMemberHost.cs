@@ -51,6 +51,9 @@ internal interface IMemberHost
     /// <summary>Passes a member's report to the core.</summary>
     void Report(LocalMemberReport report);
 
+    /// <summary>A client has reported that its process runs.</summary>
+    void Heard(MemberSession session);
+
     /// <summary>Puts a joiner's question to the members of its group.</summary>
     /// <returns>Why one of them objects; null if none does.</returns>
     Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation);

@@ -138,7 +138,11 @@ internal sealed class MemberRequests(
     /// <summary>Passes on whom a member waits for.</summary>
     public void Report(MemberSession session, Report report)
     {
-        if (FindLive(session, report.Member) is { Join.Reports: true } stay)
+        if (report.Member == 0)
+        {
+            host.Heard(session);
+        }
+        else if (FindLive(session, report.Member) is { Join.Reports: true } stay)
         {
             host.Report(new LocalMemberReport(
                 stay.Group, stay.Member, stay.Join.KeyFingerprint, Reports: true, Sorted(report.Unreachable), Sorted(report.Awaited))
@@ -204,7 +208,7 @@ internal sealed class MemberRequests(
 
             var policy = new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)));
 
-            Holder holder = new(member, process, user, KillableGroup(client, policy), policy)
+            Holder holder = new(member, process, user, KillableGroup(client), policy)
             {
                 Linger = linger,
                 Origin = origin,
@@ -285,8 +289,8 @@ internal sealed class MemberRequests(
     /// The group whose processes the daemon kills on a member's word. A user can make any of its groups the effective one (sg(1)),
     /// so a shared group, such as that of all lock managers, would let it have other users' processes killed.
     /// </summary>
-    internal static uint KillableGroup(PeerCredentials client, HolderPolicy policy) =>
-        policy.Action == LateHolder.Kill && UserDatabase.IsOwnGroup(client.User, client.Group) ? client.Group : UserDatabase.NoGroup;
+    internal static uint KillableGroup(PeerCredentials client) =>
+        UserDatabase.IsOwnGroup(client.User, client.Group) ? client.Group : UserDatabase.NoGroup;
 
     private MemberSession.Stay? FindLive(MemberSession session, ulong member) =>
         session.Find(new MemberId(member)) is { } stay && stay.Incarnation == host.Lease.Current.Incarnation ? stay : null;

@@ -118,6 +118,15 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
+    /// <summary>The same, and it has not asked to leave either.</summary>
+    public bool IsStaying(MemberId member)
+    {
+        lock (_gate)
+        {
+            return _sessions.Values.Any(known => known.Session.FindStaying(member) is not null);
+        }
+    }
+
     /// <summary>The connection over which a member can be reached; null when there is none.</summary>
     public MemberConnection? FindConnection(MemberId member)
     {

@@ -66,6 +66,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     public Task<string> InspectAsync(MemberId member, string question, CancellationToken cancellation) =>
         _inspections.AskAsync(member, question, cancellation);
 
+    /// <summary>Whether a member has neither asked to leave nor been seen to end.</summary>
+    public bool IsStaying(MemberId member) => _sessions.IsStaying(member);
+
     /// <summary>From now on no client may join; the others are served on.</summary>
     public void RefuseJoins() => _refusing = true;
 

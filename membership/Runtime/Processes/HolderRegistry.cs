@@ -50,6 +50,9 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     /// <summary>The clock of the holders' timeouts.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Carries out the policy <c>kill</c>; false if that is not permitted.</summary>
+    public Func<Holder, bool> Kill { get; init; } = static holder => holder.Process.TryKill();
+
     /// <summary>How many holders a policy is still at work on.</summary>
     public int Evictions => _evictions.Count;
 
@@ -167,6 +170,15 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         {
             IEnumerable<ProcessIdentity> all = EntriesOf(member).Select(entry => entry.Holder.Process);
             return [.. all.Where(process => process.StartTicks == startTicks && process.HasEnded())];
+        }
+    }
+
+    /// <summary>A member's holders.</summary>
+    public Holder[] Of(MemberId member)
+    {
+        lock (_gate)
+        {
+            return [.. EntriesOf(member).Select(entry => entry.Holder)];
         }
     }
 
@@ -320,7 +332,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
                 if (holder.Policy.Action == LateHolder.Kill)
                 {
                     string action = holder.Heir is not null ? "it is not killed, since it stands for its descendants; end those"
-                        : holder.MayBeKilled() && holder.Process.TryKill() ? "killed it"
+                        : holder.MayBeKilled() && Kill(holder) ? "killed it"
                         : "clusterd may not kill it (it may have neither the member's user nor its group); kill it yourself";
                     LogLate(_logger, holder.Process.Id, holder.Member.Value, action);
                     return;

@@ -27,6 +27,14 @@ public sealed class WatchdogTests(SharedServers servers)
             LockWriters writers = await LockWriters.StartAsync(cluster, cluster.N3, "--kill-after 900");
             int before = writers.WritesOf(cluster.N3);
 
+            // The daemon would wait for the holder. A second signal makes it exit without leaving.
+            await cluster.N3.RunAsync("""
+                stops=/run/cluster/members.sock.stop daemon=$(systemctl show --value --property=MainPID clusterd)
+                rm -f $stops
+                systemd-run --property=DefaultDependencies=no \
+                  sh -c "until [ -e $stops ]; do sleep 1; done; sleep 15; kill $daemon"
+                """);
+
             await cluster.N3.RebootAsync();
 
             await writers.WritesAsync(cluster.N1);

@@ -121,6 +121,10 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
     public Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation) =>
         Task.FromResult<List<UnprovenMember>>([]);
 
+    public void Heard(MemberSession session)
+    {
+    }
+
     public void Report(LocalMemberReport report)
     {
     }

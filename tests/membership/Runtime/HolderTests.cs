@@ -131,6 +131,22 @@ public sealed class HolderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_holder_that_keeps_its_node_from_stopping_is_ended_and_named()
+    {
+        await using TestCluster cluster = await TestCluster.StartEndingProcessesAsync();
+        (Member other, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+        await server.Stay.LeaveAsync(CancellationToken.None);
+        await Eventually.Gives(() => StallAtAsync(cluster[2]), "the holder to be recorded");
+
+        Assert.True(await Eventually.Ends(cluster[2].StopAsync(), "n2 to leave"));
+
+        string named = $"process {_process.Id} (sleep), which kept its node from stopping";
+        await cluster[1].WaitForEventAsync(
+            each => each.GroupStop?.Reason.EndsWith(named, StringComparison.Ordinal) == true, named);
+        await other.ReadyWithAsync(1);
+    }
+
+    [Fact]
     public async Task A_daemon_that_stops_waits_for_a_holder_that_is_about_to_end_and_leaves_gracefully()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();

@@ -124,7 +124,7 @@ public sealed class MemberProcessTests
     }
 
     [Fact]
-    public async Task A_daemon_with_living_members_stops_without_leaving_and_says_which()
+    public async Task A_daemon_that_stops_waits_for_a_living_member_and_names_it()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode node = cluster.Nodes.First(each => !each.Runtime.Status.Log.IsLeader);
@@ -132,12 +132,44 @@ public sealed class MemberProcessTests
         await Eventually.Ends(process.StandardOutput.ReadLineAsync(), "the member process to join");
         try
         {
-            Assert.False(await node.StopAsync());
-            Assert.Contains(node.Log.Lines, line => line.Contains(" of g", StringComparison.Ordinal)
-                && line.Contains($"process {process.Id}", StringComparison.Ordinal)
-                && line.Contains("without a graceful leave", StringComparison.Ordinal));
-            await cluster.Nodes.First(each => each != node)
-                .WaitForEventAsync(each => each.NodeDown?.Node == node.Id.Value, "down");
+            Task<bool> stopping = node.StopAsync();
+            await Eventually.Holds(
+                () => node.Log.Lines.Any(line => line.Contains($" of g (process {process.Id})", StringComparison.Ordinal)),
+                "the daemon to name the process");
+
+            // Longer than a daemon waits for a member that no exit would remove.
+            await Assert.ThrowsAsync<TimeoutException>(() => stopping.WaitAsync(TimeSpan.FromSeconds(8)));
+            Assert.False(process.HasExited);
+            process.Kill();
+            Assert.True(await Eventually.Ends(stopping, "the node to leave"));
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
+    [Theory]
+    [InlineData("silent", "was hung")]
+    [InlineData("g", "kept its node from stopping")]
+    public async Task A_member_at_fault_is_ended_and_named_and_its_node_is_not_fenced(string group, string fault)
+    {
+        await using TestCluster cluster = await TestCluster.StartEndingProcessesAsync();
+        Member survivor = await Member.JoinAsync(cluster, cluster[1], group);
+        using Process process = StartMember(cluster[2], group);
+        try
+        {
+            await survivor.ReadyWithAsync(2);
+            if (group == "g")
+            {
+                Assert.True(await Eventually.Ends(cluster[2].StopAsync(), "n2 to leave"));
+            }
+
+            string named = $"clusterd ended process {process.Id} (dotnet), which {fault}";
+            await cluster[1].WaitForEventAsync(
+                each => each.GroupStop?.Reason.EndsWith(named, StringComparison.Ordinal) == true, named);
+            await survivor.ReadyWithAsync(1);
+            Assert.DoesNotContain(cluster[1].Seen(), each => each.FenceOpened is not null);
         }
         finally
         {

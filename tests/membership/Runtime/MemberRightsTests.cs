@@ -36,9 +36,7 @@ public sealed class MemberRightsTests
     [InlineData(UnknownId, 0u, UserDatabase.NoGroup)]
     [InlineData(UnknownId, UnknownId, UserDatabase.NoGroup)]
     public void Only_the_group_that_is_named_after_a_members_user_can_be_killed(uint user, uint group, uint killable) =>
-        Assert.Equal(
-            killable,
-            MemberRequests.KillableGroup(new PeerCredentials(1, user, group), new HolderPolicy(LateHolder.Kill, TimeSpan.Zero)));
+        Assert.Equal(killable, MemberRequests.KillableGroup(new PeerCredentials(1, user, group)));
 
     [Theory]
     [InlineData("root", 0u)]

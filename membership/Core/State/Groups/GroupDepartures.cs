@@ -22,7 +22,7 @@ internal sealed class GroupDepartures(
 
         if (group is null || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))
         {
-            return (group is null ? null : LeaveExpelled(group, id, [.. leave.Holders])) ?? context.Refused(
+            return (group is null ? null : LeaveExpelled(group, id, [.. leave.Holders], leave.Ended)) ?? context.Refused(
                 OutcomeCode.NotFound, $"member {id.Value} is not in group {leave.Group}");
         }
 
@@ -30,7 +30,7 @@ internal sealed class GroupDepartures(
         GroupGenerations.Depart(group, record, clean: leave.Holders.Count == 0);
         group.DepartedMap[id] = group.DepartedMap[id] with { Holders = [.. leave.Holders] };
         string how = leave.Evidence == Evidence.ProcessExited ? "ended" : "left";
-        generations.Stop(group, [id], $"the member on {record.Member.NodeName} {how}");
+        generations.Stop(group, [id], $"the member on {record.Member.NodeName} {how}{generations.Naming(leave.Ended)}");
         generations.StartOrCollect(group, isInBurst);
         return context.Accepted();
     }
@@ -88,7 +88,7 @@ internal sealed class GroupDepartures(
         }
 
         GroupGenerations.Depart(group, group.MemberMap[id], clean: false);
-        string cause = stall.Cause == GroupStallCause.Hung ? "it hung" : "it was cut off";
+        string cause = stall.Cause == GroupStallCause.Hung ? DepartedMember.Hung : "it was cut off";
         group.DepartedMap[id] = group.DepartedMap[id] with { Cause = cause };
         generations.Stop(group, [id], $"expelled: {stall.Detail}");
         return context.Accepted();
@@ -98,7 +98,7 @@ internal sealed class GroupDepartures(
     /// An expelled member gives up by itself, or its daemon saw its process end. Only the incarnation of the node in which it was
     /// a member may say so: once that is down, its fencing is what counts.
     /// </summary>
-    private CommandOutcome? LeaveExpelled(GroupRecord group, MemberId id, int[] holders)
+    private CommandOutcome? LeaveExpelled(GroupRecord group, MemberId id, int[] holders, string ended)
     {
         if (!group.DepartedMap.TryGetValue(id, out DepartedMember? departed)
             || departed.Clean
@@ -108,6 +108,11 @@ internal sealed class GroupDepartures(
         }
 
         group.DepartedMap[id] = departed with { Clean = holders.Length == 0, Holders = holders };
+        if (group.Phase == GroupPhase.Stopped && generations.Naming(ended) is { Length: > 0 } named)
+        {
+            generations.EmitStop(group, [], $"the member on {departed.Member.NodeName} has departed{named}");
+        }
+
         generations.TryStart(group);
         return context.Accepted();
     }

@@ -167,7 +167,11 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         EmitStop(group, departed, reason);
     }
 
-    private void EmitStop(GroupRecord group, List<MemberId> departed, string reason)
+    /// <summary>What a stop's reason adds about the processes that a daemon has ended.</summary>
+    public string Naming(string ended) => ended.Length > 0 && context.FeatureLevel >= FeatureLevels.Gate ? $": {ended}" : "";
+
+    /// <summary>Stops a group, with an event even if it is stopped already.</summary>
+    public void EmitStop(GroupRecord group, List<MemberId> departed, string reason)
     {
         group.Phase = GroupPhase.Stopped;
         GroupStopEvent stop = new() { Group = group.Name, Generation = group.Generation.Value, Reason = reason };

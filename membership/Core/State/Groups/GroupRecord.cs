@@ -90,8 +90,11 @@ public sealed class GroupMemberRecord
     /// <summary>What its daemon last reported; null for a member that does not report.</summary>
     internal MemberHealth? Health { get; set; }
 
+    /// <summary>Whether it has promised to report to its daemon, and has stopped.</summary>
+    public bool IsHung => Health is { IsHung: true };
+
     /// <summary>Empty if it has named none.</summary>
-    internal string Kind { get; set; } = "";
+    public string Kind { get; internal set; } = "";
 
     /// <summary>It shares the group with no member of unknown kind.</summary>
     internal bool RequiresKind { get; init; }
@@ -125,6 +128,9 @@ public sealed class GroupMemberRecord
 /// <param name="ProcessStart">That process's start time in clock ticks since boot.</param>
 public sealed record DepartedMember(GroupMember Member, bool Clean, int ProcessId, ulong ProcessStart)
 {
+    /// <summary>The <see cref="Cause"/> of a member that had stopped reporting.</summary>
+    public const string Hung = "it hung";
+
     /// <summary>Processes on its node that still hold something of it, although the member itself has left or ended.</summary>
     public IReadOnlyList<int> Holders { get; init; } = [];
 

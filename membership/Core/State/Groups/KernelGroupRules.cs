@@ -146,7 +146,7 @@ internal sealed class KernelGroupRules(StateContext context, FenceLedger ledger,
             Kind = own.Kind,
             RequiresKind = own.RequiresKind,
         };
-        generations.Stop(group, [], $"the member on {node.Name} has a new controller");
+        generations.Stop(group, [], $"the member on {node.Name} has a new controller{generations.Naming(join.Ended)}");
         generations.TryStart(group);
         return context.Accepted(member.Id.Value);
     }

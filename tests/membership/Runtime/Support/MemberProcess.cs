@@ -9,7 +9,7 @@ internal static class MemberProcess
     public static async Task<int> RunAsync(string[] args)
     {
         // SOCKET GROUP|kernel:LOCK_SPACE [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>".
-        // Acknowledges every start.
+        // Acknowledges every start. In the group "silent" it promises reports, and sends none.
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         MembershipClient client = await MembershipClient.ConnectAsync(args[0], timeout.Token);
@@ -17,6 +17,7 @@ internal static class MemberProcess
         GroupJoinOptions options = args[1].Split(':') is ["kernel", string lockSpace]
             ? GroupJoinOptions.ForKernel(lockSpace, "127.0.0.1")
             : new GroupJoinOptions(args[1], "127.0.0.1:1") { GraceAfterExit = TimeSpan.FromMilliseconds(graceMs) };
+        options = args[1] == "silent" ? options with { ReportsHealth = true } : options;
         Task<IGroupMembership> joining = client.JoinGroupAsync(options, timeout.Token);
         await Console.Error.WriteLineAsync("asks");
         IGroupMembership stay = await joining;

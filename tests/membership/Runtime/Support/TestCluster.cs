@@ -88,6 +88,30 @@ internal sealed class TestCluster : IAsyncDisposable
         return (node, peer);
     }
 
+    /// <summary>Starts a cluster that ends a process at fault after a second, at a level that names it.</summary>
+    public static async Task<TestCluster> StartEndingProcessesAsync()
+    {
+        var cluster = new TestCluster();
+        try
+        {
+            foreach (TestNode node in cluster.Nodes)
+            {
+                node.Options = node.Options with { Groups = node.Options.Groups with { KillAfter = TimeSpan.FromSeconds(1) } };
+            }
+
+            await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
+            await cluster.WaitUntilUpAsync();
+            await Eventually.Holds(
+                () => cluster.Nodes.All(node => node.Runtime.Status.FeatureLevel >= FeatureLevels.Gate), "the feature level");
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+
     public async Task WaitUntilUpAsync()
     {
         foreach (TestNode node in Nodes.Where(node => node.IsRunning))

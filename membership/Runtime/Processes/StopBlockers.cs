@@ -1,0 +1,57 @@
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Membership;
+using Cluster.Runtime.Restarts;
+
+namespace Cluster.Runtime.Processes;
+
+/// <summary>The processes that keep a stopping node from leaving. They are waited for or ended (L8).</summary>
+/// <param name="holders">The holders of the node's members.</param>
+/// <param name="ender">Ends a process.</param>
+/// <param name="isServing">Whether a member has neither left nor exited. Its holders' time runs only afterwards.</param>
+internal sealed class StopBlockers(HolderRegistry holders, ProcessEnder ender, Func<MemberId, bool> isServing)
+{
+    private readonly Dictionary<(MemberId, ProcessIdentity), int> _seconds = [];
+
+    /// <summary>The stop has waited for another second.</summary>
+    /// <returns>Whether a process is left whose exit is worth waiting for.</returns>
+    public bool Tick(IEnumerable<UnprovenMember> members, TimeSpan killAfter)
+    {
+        bool isWaiting = false;
+        foreach (UnprovenMember member in members)
+        {
+            if (isServing(member.Member))
+            {
+                isWaiting |= Press(member.Member, member.Process, killAfter);
+                continue;
+            }
+
+            foreach (Holder holder in holders.Of(member.Member))
+            {
+                // One with an heir or a linger stands for other processes, so its exit would prove nothing.
+                bool mayEnd = holder is { Heir: null, Linger.Ticks: 0, Policy.Action: not LateHolder.Fence }
+                    && holder.MayBeKilled();
+                isWaiting |= holder.Survivor is { } process && Press(member.Member, process, mayEnd ? killAfter : TimeSpan.Zero);
+            }
+        }
+
+        return isWaiting;
+    }
+
+    private bool Press(MemberId member, ProcessIdentity process, TimeSpan killAfter)
+    {
+        if (process.HasEnded() || ProcessFacts.RunsThisDaemon(process) || ender.HasFailed(process))
+        {
+            return false;
+        }
+
+        int seconds = _seconds.GetValueOrDefault((member, process));
+        _seconds[(member, process)] = seconds + 1;
+        if (killAfter > TimeSpan.Zero && seconds >= killAfter.TotalSeconds)
+        {
+            ender.End(member, process, "kept its node from stopping", asksFirst: true);
+        }
+
+        return true;
+    }
+}
