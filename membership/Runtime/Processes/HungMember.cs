@@ -21,6 +21,9 @@ internal sealed record HungMember(ProcessIdentity Process, string Kind, bool IsK
     /// <summary>Before the default deadline, at which its node would be fenced.</summary>
     private const int BusyControllerSeconds = 35;
 
+    /// <summary>What a longer deadline must leave for the next controller to take over.</summary>
+    private const int TakeoverSeconds = 25;
+
     /// <summary>A lockd that woke up to SIGTERM would exit with 0, and systemd would not replace it.</summary>
     public bool IsAskedFirst => Kind != LockServer;
 
@@ -28,6 +31,7 @@ internal sealed record HungMember(ProcessIdentity Process, string Kind, bool IsK
     public static HungMember? Find(GroupRecord group, MemberId id, Incarnation incarnation, GroupPolicy policy)
     {
         policy = group.LateMember == LateMember.Unspecified ? policy : policy with { LateMember = group.LateMember };
+        policy = policy with { AckDeadline = group.AckDeadline ?? policy.AckDeadline };
         return group.Members.Where(each => each.IsHung)
             .Select(each => (each.Member, each.ProcessId, each.ProcessStart, each.Kind))
             .Concat(group.Departed.Where(each => each is { Clean: false, Holders.Count: 0, Cause: DepartedMember.Hung })
@@ -42,7 +46,8 @@ internal sealed record HungMember(ProcessIdentity Process, string Kind, bool IsK
     {
         if (IsKernelHeld)
         {
-            return idleSeconds >= OwnProgramSeconds || seconds >= BusyControllerSeconds;
+            return idleSeconds >= OwnProgramSeconds
+                || seconds >= Math.Max(BusyControllerSeconds, Policy.AckDeadline.TotalSeconds - TakeoverSeconds);
         }
 
         double limit = Kind is LockServer or ServiceNames.SupervisorKind ? OwnProgramSeconds : Policy.KillAfter.TotalSeconds;

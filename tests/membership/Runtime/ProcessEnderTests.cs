@@ -49,6 +49,13 @@ public sealed class ProcessEnderTests : IDisposable
     }
 
     [Fact]
+    public void A_longer_deadline_spares_a_busy_controller_but_not_an_idle_one()
+    {
+        HungMember controller = new(default, "kernel", true, new GroupPolicy { AckDeadline = TimeSpan.FromSeconds(300) });
+        Assert.Equal((false, true, true), (controller.IsDue(274, 0), controller.IsDue(275, 0), controller.IsDue(15, 15)));
+    }
+
+    [Fact]
     public async Task A_process_is_asked_then_killed_and_named_once()
     {
         Assert.Equal("ready", await Eventually.Ends(_process.StandardOutput.ReadLineAsync(), "the trap"));
