@@ -14,7 +14,7 @@ internal sealed class StopBlockers(HolderRegistry holders, ProcessEnder ender, F
     private readonly Dictionary<(MemberId, ProcessIdentity), int> _seconds = [];
 
     /// <summary>The stop has waited for another second.</summary>
-    /// <returns>Whether a process is left whose exit is worth waiting for.</returns>
+    /// <returns>Whether the exit of a process, or the end of its clients' leases, is worth waiting for.</returns>
     public bool Tick(IEnumerable<UnprovenMember> members, TimeSpan killAfter)
     {
         bool isWaiting = false;
@@ -26,12 +26,20 @@ internal sealed class StopBlockers(HolderRegistry holders, ProcessEnder ender, F
                 continue;
             }
 
+            // Also drops the holders whose linger is over.
+            if (holders.Living(member.Member).Length == 0)
+            {
+                continue;
+            }
+
             foreach (Holder holder in holders.Of(member.Member))
             {
                 // One with an heir or a linger stands for other processes, so its exit would prove nothing.
                 bool mayEnd = holder is { Heir: null, Linger.Ticks: 0, Policy.Action: not LateHolder.Fence }
                     && holder.MayBeKilled();
-                isWaiting |= holder.Survivor is { } process && Press(member.Member, process, mayEnd ? killAfter : TimeSpan.Zero);
+                isWaiting |= holder.Survivor is { } process
+                    ? Press(member.Member, process, mayEnd ? killAfter : TimeSpan.Zero)
+                    : !holder.IsGuard;
             }
         }
 

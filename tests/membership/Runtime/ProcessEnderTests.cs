@@ -94,6 +94,24 @@ public sealed class ProcessEnderTests : IDisposable
     }
 
     [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    [InlineData(49, false)]
+    public async Task A_stop_waits_for_the_leases_that_outlast_a_process_but_not_for_a_guard(int lingerDays, bool waits)
+    {
+        using TemporaryFolder folder = new();
+        await using HolderRegistry holders = new(
+            new(folder.Path, "boot"), (_, _, _) => Task.FromResult(false), NullLogger.Instance);
+        HolderPolicy policy = new(LateHolder.Wait, TimeSpan.FromHours(1));
+        Assert.Null(holders.Add(new Holder(s_member, Identity, 0, 0, policy) { Linger = TimeSpan.FromDays(lingerDays) }));
+        _process.Kill();
+        await Eventually.Ends(_process.WaitForExitAsync(), "the exit");
+
+        StopBlockers blockers = new(holders, _ender, _ => false);
+        Assert.Equal(waits, blockers.Tick([new UnprovenMember("g", s_member, default, "")], TimeSpan.Zero));
+    }
+
+    [Theory]
     [InlineData(2, LateHolder.Wait, 0u, true)]
     [InlineData(3, LateHolder.Wait, 0u, false)]
     [InlineData(0, LateHolder.Wait, 0u, false)]
