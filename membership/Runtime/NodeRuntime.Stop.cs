@@ -228,6 +228,7 @@ public sealed partial class NodeRuntime
         var blockers = new StopBlockers(_holders, _ender, _members.IsStaying);
         (MonotonicTime tickAt, string logged) = (start, "");
         _holders.DropGuards();
+        _hangs.Begin();
         try
         {
             while (true)

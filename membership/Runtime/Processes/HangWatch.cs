@@ -20,16 +20,36 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisp
 
     private readonly ConcurrentDictionary<MemberSession, Lapse> _clients = new();
     private readonly ConcurrentDictionary<MemberId, Lapse> _members = new();
-    private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
+    private readonly PeriodicTimer _timer = new(Timeout.InfiniteTimeSpan);
+    private readonly Lock _gate = new();
+    private bool _mayBegin = true;
 
     private bool HasLease => BootTime.Now < runtime.LeaseDeadline && !runtime.Lease.Current.IsResuming;
 
+    /// <summary>Starts the rounds, once. A node that has never had a client is not woken for them.</summary>
+    public void Begin()
+    {
+        lock (_gate)
+        {
+            if (_mayBegin)
+            {
+                _mayBegin = false;
+                _timer.Period = TimeSpan.FromSeconds(1);
+            }
+        }
+    }
+
     /// <summary>Starts the count again that applies while the client is in no group.</summary>
-    public void Heard(MemberSession session) => _clients[session] = new Lapse("");
+    public void Heard(MemberSession session)
+    {
+        Begin();
+        _clients[session] = new Lapse("");
+    }
 
     /// <summary>Starts the member's count again.</summary>
     public void Heard(LocalMemberReport report)
     {
+        Begin();
         if (report.Reports)
         {
             _members[report.Member] = new Lapse(report.Group);
@@ -57,7 +77,14 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisp
         }
     }
 
-    public void Dispose() => _timer.Dispose();
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _mayBegin = false;
+            _timer.Dispose();
+        }
+    }
 
     private void JudgeClients()
     {
