@@ -40,6 +40,34 @@ public sealed class HungLockdTests
 
     [Tier(Tier.Full)]
     [Fact]
+    public async Task A_pause_of_the_whole_machine_kills_nothing()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(each => each with { WithFenceDevices = false });
+        NodeDefinition node = cluster.Nodes[0];
+        await cluster.UntilAsync("feature level 13", [node], seen => seen.FeatureLevel >= 13);
+        await RunningCluster.CtlAsync(node, "settings", "set", "timing.tolerance=5m", "--who", "the test");
+        await cluster.UntilAsync("the new tolerance", [node], seen => seen.ToleranceMs == 300_000);
+        await using Service lockd = new("env", node.Folder, node.Lockd());
+        await lockd.ReadyAsync();
+        await using LockdClient client = await LockdClient.ConnectAsync(node.LockdSocket, "jobs");
+        HeldLock held = await Eventually.Ends(client.LockAsync("kept", LockMode.EX).AsTask(), "the lock");
+
+        // The worst case: the daemon is counting already, and has its lease again before lockd wakes.
+        await lockd.SignalAsync("STOP");
+        await cluster.UntilAsync("the hang to be recorded", [node], seen => seen.Groups is [{ Stall: not null }]);
+        node.Power.Hang();
+        await Task.Delay(TimeSpan.FromSeconds(22), TestContext.Current.CancellationToken);
+        node.Power.Resume();
+        await Task.Delay(TimeSpan.FromSeconds(4), TestContext.Current.CancellationToken);
+        await lockd.SignalAsync("CONT");
+
+        await Eventually.Ends(client.LockAsync("other", LockMode.EX).AsTask(), "a lock after the pause", () => lockd.Tail);
+        await Eventually.Holds(() => held.IsValid, "the first lock to be valid");
+        lockd.AssertRunning();
+    }
+
+    [Tier(Tier.Full)]
+    [Fact]
     public async Task A_lockd_in_no_lock_space_is_killed_only_when_it_hangs()
     {
         await using RunningCluster cluster = await RunningCluster.StartStrictAsync(

@@ -177,10 +177,38 @@ public sealed class MemberProcessTests
         }
     }
 
+    [Fact]
+    [Tier(Tier.Full)]
+    public async Task A_member_that_does_not_report_is_ended_only_once_it_stops_computing()
+    {
+        await using TestCluster cluster = await TestCluster.StartEndingProcessesAsync();
+        using Process process = StartMember(cluster[2], "busy");
+        try
+        {
+            await Eventually.Holds(
+                async () => await cluster[2].Runtime.ReadAsync(
+                    static (node, _) => node.State.FindGroup("busy")?.Members.Any(each => each.IsHung) == true,
+                    CancellationToken.None),
+                "the member to be recorded as hung");
+
+            Task exited = process.WaitForExitAsync();
+            await Assert.ThrowsAsync<TimeoutException>(() => exited.WaitAsync(TimeSpan.FromSeconds(8)));
+            await process.StandardInput.WriteLineAsync();
+            await Eventually.Ends(exited, "the idle member to be ended");
+            await Eventually.Holds(
+                () => cluster[2].Log.Lines.Any(line => line.Contains("which was hung", StringComparison.Ordinal)), "the reason");
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
     private static Process StartMember(TestNode node, string group, TimeSpan grace = default)
     {
         string program = Path.Combine(AppContext.BaseDirectory, "Cluster.Membership.Tests.dll");
         var start = new ProcessStartInfo("dotnet", [program, "member", node.SocketPath, group, $"{grace.TotalMilliseconds}"]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        start.RedirectStandardInput = true;
         return Process.Start(start)!;
     }
 }

@@ -10,6 +10,7 @@ internal static class MemberProcess
     {
         // SOCKET GROUP|kernel:LOCK_SPACE [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>".
         // Acknowledges every start. In the group "silent" it promises reports, and sends none.
+        // So it does in "busy", where it also computes until it reads a line.
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         MembershipClient client = await MembershipClient.ConnectAsync(args[0], timeout.Token);
@@ -17,7 +18,12 @@ internal static class MemberProcess
         GroupJoinOptions options = args[1].Split(':') is ["kernel", string lockSpace]
             ? GroupJoinOptions.ForKernel(lockSpace, "127.0.0.1")
             : new GroupJoinOptions(args[1], "127.0.0.1:1") { GraceAfterExit = TimeSpan.FromMilliseconds(graceMs) };
-        options = args[1] == "silent" ? options with { ReportsHealth = true } : options;
+        options = args[1] is "silent" or "busy" ? options with { ReportsHealth = true } : options;
+        if (args[1] == "busy")
+        {
+            new Thread(ComputeUntilTold) { IsBackground = true }.Start();
+        }
+
         Task<IGroupMembership> joining = client.JoinGroupAsync(options, timeout.Token);
         await Console.Error.WriteLineAsync("asks");
         IGroupMembership stay = await joining;
@@ -31,5 +37,14 @@ internal static class MemberProcess
         }
 
         return 3;
+    }
+
+    private static void ComputeUntilTold()
+    {
+        Task<string?> told = Task.Run(Console.ReadLine);
+        while (!told.IsCompleted)
+        {
+            Thread.SpinWait(1000);
+        }
     }
 }
