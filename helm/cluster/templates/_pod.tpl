@@ -39,7 +39,7 @@ spec:
     seccompProfile: { type: RuntimeDefault }
   {{- include "cluster.placement" . | nindent 2 }}
   {{- if $values.sidecars }}
-  # What Kubernetes calls a sidecar: it starts before the others, and is asked to end when they have. Asked with them, it would wait 5 s and end without a farewell.
+  # What Kubernetes calls a sidecar: it starts before the others, and is asked to end when they have. Asked with them, it could cut their grace period short.
   initContainers:
     - name: clusterd
       restartPolicy: Always
