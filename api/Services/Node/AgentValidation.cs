@@ -21,15 +21,17 @@ internal static class AgentValidation
     /// <summary>What the agents' common function <c>check_binary</c> prints before the name.</summary>
     private const string MissingProgram = "couldn't find command: ";
 
-    /// <summary>The daemon waits twice as long for the whole review.</summary>
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
+    /// <summary>Its validation creates the folders of its logs, perhaps where a disk or a link is to come.</summary>
+    private const string AgentWithSideEffects = "anything";
 
     /// <returns>Whether the resource surely can't start on this node. A warning then gives the reason.</returns>
     public static async Task<bool> RejectsAsync(
-        ResourceSpec resource, ResourceSpec[] earlier, ResourcePrograms programs, List<string> warnings)
+        ResourceSpec resource, ResourceSpec[] earlier, ResourcePrograms programs, TimeSpan timeout, List<string> warnings)
     {
         Dictionary<string, string> secrets = programs.SecretsOf(resource);
-        if (await CallAsync(resource, secrets, programs).ConfigureAwait(false) is not { } result
+        if (timeout <= TimeSpan.Zero
+            || ServiceRules.SplitAgent(resource.Agent ?? "")?.Type == AgentWithSideEffects
+            || await CallAsync(resource, secrets, programs, timeout).ConfigureAwait(false) is not { } result
             || result.ExitCode is 0 or Unimplemented)
         {
             return false;
@@ -59,7 +61,7 @@ internal static class AgentValidation
 
     /// <returns>Null without an answer in time, which says nothing about the definition.</returns>
     private static async Task<(int ExitCode, string Output, string Error)?> CallAsync(
-        ResourceSpec resource, Dictionary<string, string> secrets, ResourcePrograms programs)
+        ResourceSpec resource, Dictionary<string, string> secrets, ResourcePrograms programs, TimeSpan timeout)
     {
         var order = new ResourceOrder(Verb, resource, ResourceAction.Start, 0);
         var start = new ProcessStartInfo(programs.PathOf(resource.Agent!), Verb) { WorkingDirectory = "/" };
@@ -71,9 +73,9 @@ internal static class AgentValidation
 
         try
         {
-            return await ChildProcess.RunAsync(start, "", s_timeout, killTree: true).ConfigureAwait(false);
+            return await ChildProcess.RunAsync(start, "", timeout, killTree: true).ConfigureAwait(false);
         }
-        catch (Win32Exception)
+        catch (Exception error) when (error is Win32Exception or AggregateException)
         {
             return null;
         }

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Xml;
 using Cluster.Api.Contract;
+using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Fencing;
 
 namespace Cluster.Api.Cli.Supervision;
@@ -11,17 +13,44 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
-    // A daemon whose question has timed out asks again, and then finds the metadata read.
+    // A daemon asks five times, and waits 2 s each time. So equal questions share one review, whose validations end in time.
+    private static readonly TimeSpan s_validationTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_late = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan s_lateAnswerLife = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<string, Lazy<string>> _answers = new();
     private readonly ConcurrentDictionary<(string Path, DateTime Written), Task<string?>> _metadata = new();
 
     /// <summary>Answers a <see cref="ServiceSpec"/> with a <see cref="ServiceReview"/>, both as JSON.</summary>
-    public string Answer(string question)
+    public string Answer(string question) => _answers.GetOrAdd(question, key => new Lazy<string>(() => AnswerOnce(key))).Value;
+
+    private string AnswerOnce(string question)
+    {
+        MonotonicTime began = BootTime.Now;
+        try
+        {
+            return Review(question, began + s_validationTime);
+        }
+        finally
+        {
+            // A late answer may fall between two of the daemon's questions.
+            _ = ForgetAsync(question, BootTime.Now - began > s_late ? s_lateAnswerLife : TimeSpan.Zero);
+        }
+    }
+
+    private async Task ForgetAsync(string question, TimeSpan delay)
+    {
+        await Task.Delay(delay).ConfigureAwait(false);
+        _answers.TryRemove(question, out _);
+    }
+
+    private string Review(string question, MonotonicTime deadline)
     {
         ResourceSpec[] resources = [.. JsonSerializer.Deserialize(question, ApiJson.Default.ServiceSpec)?.Resources ?? []];
 
         // The client library calls this on the thread pool, and has no asynchronous form.
         ServiceReview[] parts =
-            Task.WhenAll(resources.Select((each, at) => ReviewAsync(each, resources[..at]))).GetAwaiter().GetResult();
+            Task.WhenAll(resources.Select((each, at) => ReviewAsync(each, resources[..at], deadline))).GetAwaiter().GetResult();
         var review = new ServiceReview(
             [.. parts.SelectMany(part => part.Errors)],
             [.. parts.SelectMany(part => part.Warnings)],
@@ -33,7 +62,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         return JsonSerializer.Serialize(review, ApiJson.Default.ServiceReview);
     }
 
-    private async Task<ServiceReview> ReviewAsync(ResourceSpec resource, ResourceSpec[] earlier)
+    private async Task<ServiceReview> ReviewAsync(ResourceSpec resource, ResourceSpec[] earlier, MonotonicTime deadline)
     {
         List<string> errors = [];
         List<string> warnings = [];
@@ -49,7 +78,8 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
                 advised = metadata?.Advise(resource) ?? resource;
                 unique = metadata?.UniqueOf(agent);
                 isRejected = errors.Count == 0 && metadata?.Offers(AgentValidation.Verb) == true
-                    && await AgentValidation.RejectsAsync(advised, earlier, programs, warnings).ConfigureAwait(false);
+                    && await AgentValidation.RejectsAsync(advised, earlier, programs, deadline - BootTime.Now, warnings)
+                        .ConfigureAwait(false);
             }
             else if (resource.Unit is { } unit)
             {

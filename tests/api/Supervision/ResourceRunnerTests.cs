@@ -10,6 +10,9 @@ namespace Cluster.Api.Cli.Tests;
 /// <summary>Agents, units and commands, played by scripts in a temporary folder.</summary>
 public sealed class ResourceRunnerTests : IDisposable
 {
+    private const string OffersValidation =
+        """[ $1 = meta-data ] && exec echo '<resource-agent><actions><action name="validate-all"/></actions></resource-agent>'""";
+
     private const string Metadata = """
         cat <<END
         <?xml version="1.0"?>
@@ -246,6 +249,30 @@ public sealed class ResourceRunnerTests : IDisposable
         Assert.Equal((warns, rejects), (review.Warnings.Count > 0, review.Rejected));
         Assert.DoesNotContain("toy:", string.Join('\n', review.Errors), StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", string.Join('\n', review.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_repeated_question_joins_the_validation_that_is_under_way()
+    {
+        Agent($"{OffersValidation}\necho call >>calls; exec sleep 600");
+        var reviewer = new ServiceReviewer(Local);
+        string question = JsonSerializer.Serialize(new ServiceSpec { Resources = [s_toy] }, ApiJson.Default.ServiceSpec);
+
+        string[] answers = await Task.WhenAll(Enumerable.Range(0, 2).Select(_ => Task.Factory.StartNew(
+            () => reviewer.Answer(question), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+
+        Assert.Single(await File.ReadAllLinesAsync(_root["calls"]));
+        Assert.False(JsonSerializer.Deserialize(answers[1], ApiJson.Default.ServiceReview)!.Rejected);
+    }
+
+    [Theory]
+    [InlineData("Toy", true)]
+    [InlineData("anything", false)]
+    public void A_validation_that_is_known_to_create_folders_is_not_called(string agent, bool isCalled)
+    {
+        _root.Script($"resource.d/heartbeat/{agent}", $"#!/bin/sh\n{OffersValidation}\nexit 6\n");
+
+        Assert.Equal(isCalled, Review(new ResourceSpec { Name = "toy", Agent = agent }).Rejected);
     }
 
     [Theory]
