@@ -37,7 +37,7 @@ internal static class ServiceCheck
     /// <returns>The service with all its timeouts, the warnings, and its agents' unique parameters.</returns>
     /// <exception cref="ProblemException">A node that may run it can't, or no such node has a supervisor.</exception>
     public static async Task<(ServiceSpec Spec, string[] Warnings, UniqueParameter[] Unique)> ReviewAsync(
-        string name, ServiceSpec spec, ServiceList list, ICluster cluster, CancellationToken cancellation)
+        string name, ServiceSpec spec, bool isForced, ServiceList list, ICluster cluster, CancellationToken cancellation)
     {
         IEnumerable<string> named = (spec.Nodes ?? []).Union(spec.Prefer ?? []);
         if (named.Except(list.Hosts.Select(host => host.Name)).FirstOrDefault() is { } stranger)
@@ -45,9 +45,13 @@ internal static class ServiceCheck
             throw Invalid(name, [$"there is no node {stranger}; 'clusterctl nodes' lists them"]);
         }
 
+        // For resources that are defined already a refusal would prevent nothing, and would hold up the rest of their file.
+        ServiceDocument? present = list.Services.FirstOrDefault(each => each.Name == name);
+        bool isDefined = present is not null && ServiceCommands.HasResourcesOf(present, spec);
         (string Node, IPAddress Address)[] members =
             HarmfulResources.HasAddress(spec) ? await MemberAddresses.ReadAsync(cluster, cancellation).ConfigureAwait(false) : [];
-        if (HarmfulResources.Of(spec, members).ToArray() is { Length: > 0 } harms)
+        string[] harms = [.. HarmfulResources.Of(spec, members)];
+        if (harms.Length > 0 && !isDefined)
         {
             throw Invalid(name, harms);
         }
@@ -58,7 +62,7 @@ internal static class ServiceCheck
         ServiceReview?[] answers =
             await Task.WhenAll(allowed.Select(host => AskAsync(host, question, cluster, cancellation))).ConfigureAwait(false);
         List<(string Node, ServiceReview Review)> reviews = [];
-        List<string> warnings = [];
+        List<string> warnings = [.. harms];
         foreach ((ServiceHostDocument host, ServiceReview? answer) in allowed.Zip(answers))
         {
             if (answer is not null)
@@ -93,9 +97,15 @@ internal static class ServiceCheck
         RefuseShared(name, spec, list, unique);
 
         // An agent may reject on a standby what it accepts on the holder, and one node is enough to run the service.
-        if (reviews.Count(each => each.Review.Rejected) == allowed.Count(host => host.Supervisor is not null))
+        bool isOverruled = isDefined || (isForced && present?.Node is null);
+        if (!isOverruled && reviews.Count(each => each.Review.Rejected) == allowed.Count(host => host.Supervisor is not null))
         {
-            throw Invalid(name, Merged(reviews, review => review.Warnings));
+            throw Invalid(
+                name,
+                [
+                    .. Merged(reviews, review => review.Warnings),
+                    "If the agent is wrong, use --force on a new or stopped service",
+                ]);
         }
 
         warnings.AddRange(Merged(reviews, review => review.Warnings));

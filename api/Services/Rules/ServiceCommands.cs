@@ -17,9 +17,7 @@ public static class ServiceCommands
             return null;
         }
 
-        ServiceDefinition? same = present is not null && Identity(present.Definition.Spec) == Identity(spec)
-            ? present.Definition
-            : null;
+        ServiceDefinition? same = present is not null && HasResourcesOf(present, spec) ? present.Definition : null;
         var definition = new ServiceDefinition
         {
             Spec = spec,
@@ -28,11 +26,22 @@ public static class ServiceCommands
             Revision = same?.Revision ?? NextRound(list),
         };
 
+        // Advised timeouts can change while the file does not. A new round would then make the service fail back.
+        if (same is not null && present is { State: ServiceState.Running } && spec.Failback == true
+            && Text(same.Spec with { Resources = spec.Resources }) == Text(spec))
+        {
+            definition = same with { Spec = spec };
+        }
+
         // Only the resources that were started can be relied on to stop what they started.
         Command command = Write(name, present?.Version ?? 0, definition, who);
         command.ServiceWrite.OnlyIfFree = present is not null && same is null && !isForced;
         return command;
     }
+
+    /// <summary>Timeouts do not count.</summary>
+    public static bool HasResourcesOf(ServiceDocument service, ServiceSpec spec) =>
+        Identity(service.Definition.Spec) == Identity(spec);
 
     /// <summary>Begins a round in which the service is to run, on <paramref name="target"/> if one is given.</summary>
     public static Command Start(ServiceList list, ServiceDocument service, string? target, string who) => Write(

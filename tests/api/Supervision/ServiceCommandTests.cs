@@ -82,6 +82,20 @@ public sealed class ServiceCommandTests : IDisposable
         Assert.Equal(code, (await ApplyAsync("ip: 192.0.2.10", "--dry-run")).Code);
     }
 
+    [Fact]
+    public async Task An_unchanged_service_is_not_refused_and_force_overrules_the_agent_of_a_stopped_one()
+    {
+        _cluster.RunWebService();
+        _cluster.Nodes[2] = _cluster.Nodes[2] with { Addresses = ["192.0.2.10:7100"] };
+        _cluster.OnInspect = (_, _) => """{"errors":[],"warnings":["IPaddr2: usage"],"resources":[],"rejected":true}""";
+
+        Assert.Equal((0, "web is unchanged."), await ApplyAsync("ip: 192.0.2.10"));
+        Assert.Equal(1, (await ApplyAsync("ip: 192.0.2.11", "--force")).Code);
+        _cluster.ReportWebService("n1", ServicePhase.Stopped);
+        Assert.Equal(1, (await ApplyAsync("ip: 192.0.2.11")).Code);
+        Assert.Equal((0, "web was changed."), await ApplyAsync("ip: 192.0.2.11", "--force"));
+    }
+
     [Theory]
     [InlineData("monitor_password", "hunter2")]
     [InlineData("pwd", "hunter2")]

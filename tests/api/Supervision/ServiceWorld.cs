@@ -70,9 +70,9 @@ internal sealed class ServiceWorld
         return _state.Try(command, Now);
     }
 
-    public void Define(ServiceSpec policies)
+    public void Define(ServiceSpec policies, long stopTimeoutMs = StopTimeoutMs)
     {
-        var timed = new ResourceSpec { StopTimeoutMs = StopTimeoutMs, CheckTimeoutMs = CheckTimeoutMs };
+        var timed = new ResourceSpec { StopTimeoutMs = stopTimeoutMs, CheckTimeoutMs = CheckTimeoutMs };
         ServiceSpec spec = ServiceRules.Normalized(policies with
         {
             Resources = [timed with { Name = "ip", Agent = "IPaddr2" }, timed with { Name = "db", Agent = "pgsql" }],

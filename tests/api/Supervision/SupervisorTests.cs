@@ -344,6 +344,22 @@ public sealed class SupervisorTests
         Assert.Equal(("n2", "n1"), (_world.Web.Node, ServicePlacement.CopyBeside(_world.Web, "n2")));
     }
 
+    [Fact]
+    public void New_timeouts_alone_cause_no_failback()
+    {
+        var policies = new ServiceSpec { Prefer = ["n1"], Failback = true };
+        Begin(policies);
+        _world.Start("n3");
+        AssertRunsOn("n3");
+        TakeActions();
+
+        _world.Define(policies, stopTimeoutMs: 190_000);
+        _world.Run(30_000);
+
+        Assert.Empty(TakeActions());
+        Assert.Equal(190_000L, _world.Web.Definition.Spec.Resources![0].StopTimeoutMs);
+    }
+
     private void Begin(ServiceSpec policies)
     {
         _world.Define(policies);

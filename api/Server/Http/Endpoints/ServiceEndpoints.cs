@@ -101,8 +101,8 @@ internal static class ServiceEndpoints
             name, body.Service ?? throw Problems.InvalidBody($"'service' is missing. Give its definition, e.g. {Example}."));
         string what = $"Defining service {name}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
-        (ServiceSpec spec, string[] warnings, UniqueParameter[] unique) =
-            await ServiceCheck.ReviewAsync(name, wanted, list, writer.After, cancellation).ConfigureAwait(false);
+        (ServiceSpec spec, string[] warnings, UniqueParameter[] unique) = await ServiceCheck
+            .ReviewAsync(name, wanted, body.Force == true, list, writer.After, cancellation).ConfigureAwait(false);
         bool isNew = list.Services.All(each => each.Name != name);
         Command? command = ServiceCommands.Define(list, name, spec, who, body.Force == true);
         ServiceDocument after = command is null
