@@ -31,8 +31,8 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
     private bool _isConfirmed;
     private bool _asksForFence;
 
-    // Whether this process has started a resource, and whether one that it has only found stops neither here nor elsewhere.
-    private bool _hasStarted;
+    // Whether the service was started or has run alone here, and whether what was only found stops neither here nor elsewhere.
+    private bool _isOwnCopy;
     private bool _runsEverywhere;
 
     private bool _hasPassedChecks;
@@ -83,7 +83,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             ServicePhase phase = reported?.Revision == service.Definition.Revision ? reported.Phase : ServicePhase.Starting;
             _chain = new ResourceChain(service.Definition.Spec.Resources!.Count, holds ? phase : null, mutations);
             (_revision, _knowsOfClaim, _nextCheck) = (service.Definition.Revision, holds, 0);
-            (_hasStarted, _runsEverywhere, _stopAt) = (false, false, MonotonicTime.DistantPast);
+            (_isOwnCopy, _runsEverywhere, _stopAt) = (false, false, MonotonicTime.DistantPast);
             _stopTimer.Reset();
         }
 
@@ -140,9 +140,10 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         bool hasTimeLeft = setback == StopSetback.HasTimeLeft;
         bool hasFailed = chain.Take(action.Index, action.Order.Action, outcome, result.Leftover is not null, hasTimeLeft);
         _failures.Obstacle = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Obstacle;
-        _hasStarted |= action.Order.Action == ResourceAction.Start;
+        _isOwnCopy |= action.Order.Action == ResourceAction.Start
+            || (action.Order.Action == ResourceAction.Check && ServicePlacement.CopyBeside(service, here.Host.Name) is null);
         _asksForFence = hasFailed && setback == StopSetback.Failed;
-        _runsEverywhere |= _asksForFence && !_hasStarted && ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
+        _runsEverywhere |= _asksForFence && !_isOwnCopy && ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
         if (hasFailed)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);

@@ -360,6 +360,27 @@ public sealed class SupervisorTests
         Assert.Equal(190_000L, _world.Web.Definition.Spec.Resources![0].StopTimeoutMs);
     }
 
+    [Fact]
+    public void The_failed_stop_of_an_adopted_service_fences_once_no_other_node_may_have_a_copy()
+    {
+        Begin(new ServiceSpec());
+        _world.Kill(N1, 100);
+        _world.Run(30_000);
+        ServiceMachine n2 = _world.Machines[1];
+        n2.IsBroken = N1.StopFails = true;
+        _world.Kill(n2, 100);
+        _world.Run(5000);
+
+        _world.Drain(N1, isOn: true);
+        _world.Run(30_000);
+        Assert.Empty(_world.Fenced);
+        n2.IsBroken = false;
+        _world.Run(30_000);
+
+        AssertRunsOn("n3");
+        Assert.Equal("n1", Assert.Single(_world.Fenced));
+    }
+
     private void Begin(ServiceSpec policies)
     {
         _world.Define(policies);
