@@ -79,7 +79,9 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             if (!isSettled && result.Outcome is ResourceOutcome.Success or ResourceOutcome.Unusable)
             {
                 // A start may take effect after this stop, so only a stop that begins after its end counts.
-                return new(ResourceOutcome.Failed, Unkillable);
+                return await record.SettleAsync(s_moment).ConfigureAwait(false)
+                    ? await RunAsync(order).ConfigureAwait(false)
+                    : new ResourceResult(ResourceOutcome.Failed, Unkillable);
             }
 
             if (isStop && result.Outcome == ResourceOutcome.Success)

@@ -158,9 +158,12 @@ public sealed class ResourceRunnerTests : IDisposable
         Assert.Equal(outcome, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
         Assert.True(File.Exists(_root["stopped"]));
         Assert.Equal(outcome, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
-        input.Close();
-        await Eventually.Ends(stuck.WaitForExitAsync(), "the stuck process to end");
+
+        // The stall ends during a stop. After a start, only a further stop counts.
+        Agent($"[ -e calls ] || kill -9 {stuck.Id}; echo stop >>calls");
         Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
+        Assert.Equal(action == ResourceAction.Start ? 2 : 1, (await File.ReadAllLinesAsync(_root["calls"])).Length);
+        await Eventually.Ends(stuck.WaitForExitAsync(), "the stuck process to end");
     }
 
     [Fact]
