@@ -82,6 +82,7 @@ internal sealed class MemberPenalties(ClusterState state, SettingsInForce settin
     public void Fence(FenceCause cause, GroupRecord group, GroupMember member, string reason, MonotonicTime now)
     {
         if (state.OpenOperation(member.Node, member.Incarnation) is null
+            && !StaysHeld(cause, group, member.Node)
             && (state.FeatureLevel >= FeatureLevels.Gate || state.FindNode(member.Node) is not { IsMaintained: true }))
         {
             FenceOpen open = new()
@@ -96,4 +97,9 @@ internal sealed class MemberPenalties(ClusterState state, SettingsInForce settin
             _proposal.Propose(new Command { FenceOpen = open }, now);
         }
     }
+
+    /// <summary>Whether another request would change nothing. A hold may last for days, and must not fill the log.</summary>
+    private bool StaysHeld(FenceCause cause, GroupRecord group, NodeId node) => state.DeferredOperations.Any(each =>
+        each.Node == node && each.Cause == cause && each.Group == group.Name
+        && each.Hold == state.Gate.Judge(cause, state.FindNode(node)!, group).Hold);
 }

@@ -230,6 +230,25 @@ public sealed class CutTests
         Assert.DoesNotContain(cuts.Driver.Proposed, each => each.GroupExpel is not null);
     }
 
+    [Fact]
+    public void The_fence_of_a_second_kernel_is_requested_once_and_waits_for_an_operator()
+    {
+        CutDriver cuts = new();
+        cuts.Join("kernel", 1, 2, 3, 4, 5);
+        cuts.Report([1, 2, 3], [4, 5], waits: true);
+        cuts.Report([4, 5], [1, 2, 3], waits: true);
+
+        cuts.Run(30);
+
+        FenceOperation held = Assert.Single(cuts.State.DeferredOperations);
+        Assert.Equal(HoldCause.Repeat, held.Hold);
+        Assert.Single(cuts.State.OpenOperations);
+        Assert.Single(cuts.Driver.Proposed, each => each.FenceOpen?.Node == held.Node.Value);
+
+        cuts.Driver.Commit(new Command { FenceOverride = new() { Operation = held.Id.Value, Who = "ann", Reason = "it lasts" } });
+        Assert.Equal("n4 n5", string.Join(' ', cuts.State.OpenOperations.Select(each => each.NodeName).Order()));
+    }
+
     [Theory]
     [InlineData(32, 1)]
     [InlineData(33, 2)]
