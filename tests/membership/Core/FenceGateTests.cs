@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests;
@@ -24,6 +25,7 @@ public sealed class FenceGateTests
     [InlineData("- - x x x x x x", HoldCause.Window)]
     [InlineData("- - - x x x x -", HoldCause.Repeat)]
     [InlineData("x x - x x x x x", HoldCause.Quorum)]
+    [InlineData("x x - x x x x x", HoldCause.TwoNode)]
     [InlineData("- - - - - - x x", HoldCause.Busy)]
     [InlineData("- - - - - - x x", HoldCause.Reboots)]
     [InlineData("- - - - - - x -", HoldCause.NoDevice)]
@@ -40,13 +42,16 @@ public sealed class FenceGateTests
     [Theory]
     [InlineData("x x x x x x x x", HoldCause.Attempts)]
     [InlineData("x x x x x x x x", HoldCause.Quorum)]
+    [InlineData("x x x x x x x x", HoldCause.TwoNode)]
     [InlineData("- - x - - - - -", HoldCause.Window)]
+    [InlineData("- - x - - - - -", HoldCause.Kubelet)]
     public void An_attempt_is_held_by(string expected, HoldCause hold)
     {
         GateObservations seen = new()
         {
             Failures = hold == HoldCause.Attempts ? 2 : 1,
-            CostsQuorum = hold == HoldCause.Quorum,
+            CostsQuorum = hold is HoldCause.Quorum or HoldCause.TwoNode,
+            KubeletAnswers = hold == HoldCause.Kubelet,
             HasUnrecordedFence = hold == HoldCause.Window,
         };
 
@@ -61,6 +66,11 @@ public sealed class FenceGateTests
             }
 
             driver.Down(3);
+            if (hold == HoldCause.TwoNode)
+            {
+                driver.Configure(new ClusterConfiguration([new(1), new(3)]));
+            }
+
             FenceOperation operation = Assert.Single(driver.State.OpenOperations);
             Assert.Equal(cause, operation.Cause);
             return driver.State.Gate.JudgeAttempt(driver.Node(3), operation, seen).Hold;
@@ -88,6 +98,9 @@ public sealed class FenceGateTests
                 break;
             case HoldCause.Quorum:
                 _driver.Leave(2);
+                break;
+            case HoldCause.TwoNode:
+                _driver.Configure(new ClusterConfiguration([new(1), new(3)]));
                 break;
             case HoldCause.Busy:
                 _driver.Apply(new Command { NodeSuspect = new() { Node = 3, Incarnation = _driver.Life(3) } });

@@ -58,7 +58,7 @@ internal sealed class FenceGate(
                 HoldCause.Attempts, $"{seen.Failures} attempts have failed; after {Policy.AttemptsMax}, an operator must decide");
         }
 
-        if (seen.KubeletAnswers)
+        if (seen.KubeletAnswers && operation is not { IsAskedFor: true })
         {
             return new(HoldCause.Kubelet, $"the kubelet of {node.Name} answers, so its machine has not failed");
         }
