@@ -31,7 +31,7 @@ internal sealed class EmptyGroupWatch(ClusterState state, DutyLog log, LeaseGran
         _nextAt = now + s_interval;
         foreach (GroupRecord group in state.Groups)
         {
-            if (group.Phase == GroupPhase.Empty
+            if (group.MayBeForgotten
                 && (!_empty.TryGetValue(group.Name, out var seen) || seen.Generation != group.Generation))
             {
                 _empty[group.Name] = (group.Generation, now);
@@ -47,7 +47,7 @@ internal sealed class EmptyGroupWatch(ClusterState state, DutyLog log, LeaseGran
 
     private void ProposeDue(MonotonicTime now)
     {
-        foreach (string name in _empty.Keys.Where(each => state.FindGroup(each) is not { Phase: GroupPhase.Empty }).ToArray())
+        foreach (string name in _empty.Keys.Where(each => state.FindGroup(each) is not { MayBeForgotten: true }).ToArray())
         {
             _empty.Remove(name);
         }

@@ -102,6 +102,23 @@ public sealed class ServiceClaimTests
     }
 
     [Fact]
+    public void Its_fence_is_remembered_while_no_node_holds_it_until_it_is_removed()
+    {
+        Command forget = new() { GroupForget = new() { Groups = { "service:web" } } };
+        FailStop(1);
+        _driver.Reboot(1);
+
+        Assert.False(_driver.Apply(forget).Accepted);
+        Assert.True(Report(2, holds: true).Accepted);
+        FailStop(2);
+        Assert.Equal(HoldCause.Repeat, Assert.Single(_driver.State.UnfinishedOperations).Hold);
+
+        Assert.True(Report(2, holds: false).Accepted);
+        Assert.True(Write("").Accepted);
+        Assert.True(_driver.Apply(forget).Accepted);
+    }
+
+    [Fact]
     public void A_failed_stop_is_fenced_while_another_node_cannot_be()
     {
         Assert.True(_driver.Add(4).Accepted);

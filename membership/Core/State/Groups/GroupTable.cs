@@ -149,7 +149,7 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
         GroupsForgottenEvent forgotten = new();
         foreach (GroupRecord group in forget.Groups.Select(Find).OfType<GroupRecord>())
         {
-            bool isUnused = group.Phase == GroupPhase.Empty;
+            bool isUnused = group.MayBeForgotten;
             if (Mutants.IsOn(context.ForgettingMutations, ForgettingMutations.ForgetAwaitingGroup))
             {
                 isUnused = group.Members.Count == 0;
