@@ -25,12 +25,14 @@ internal sealed class NodeProcess(NodeDefinition node, string log, params string
         && (await ProcessRunner.RunAsync("bash", ["-c", $"kill -{signal} {_process.Id}"], Eventually.Deadline)).ExitCode == 0;
 
     /// <summary>Stops the process with SIGSTOP for this long.</summary>
-    /// <returns>Whether the kernel showed it as stopped at the end.</returns>
+    /// <returns>Whether the kernel showed it as stopped at the end, or after 15 s: later, a hung lockd is killed.</returns>
     public async Task<bool> StopAsync(TimeSpan time)
     {
         await SignalAsync("STOP");
-        await Task.Delay(time, TestContext.Current.CancellationToken);
+        TimeSpan first = TimeSpan.FromSeconds(Math.Min(time.TotalSeconds, 15));
+        await Task.Delay(first, TestContext.Current.CancellationToken);
         bool wasStopped = !HasExited && File.ReadLines($"/proc/{_process.Id}/status").Contains("State:\tT (stopped)");
+        await Task.Delay(time > first ? time - first : TimeSpan.Zero, TestContext.Current.CancellationToken);
         await SignalAsync("CONT");
         return wasStopped;
     }
