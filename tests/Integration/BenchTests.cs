@@ -199,7 +199,7 @@ public class BenchTests
         Assert.SkipUnless(File.Exists("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"), "not installed: resource-agents");
         using TemporaryFolder folder = new();
         string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
-        string[] arguments = ["services", "--quick", "--only", system, "--json", folder["report.json"]];
+        string[] arguments = ["services", "--quick", "--only", $"{system},power-off,hang", "--json", folder["report.json"]];
 
         ProcessResult result = await ProcessRunner.RunAsync(program, arguments, s_limit);
 
@@ -211,6 +211,24 @@ public class BenchTests
         // Both systems bear with a silent node for about six seconds.
         Assert.True(rows[1].GetProperty("medianMs").GetDouble() > 5000, rows[1].ToString());
         Assert.Equal(2, report.GetProperty("verdicts").EnumerateArray().Count(row => row.GetProperty("met").GetBoolean()));
+    }
+
+    [Fact]
+    public async Task The_services_benchmark_counts_a_power_off_for_a_failing_stop_and_none_for_slow_checks()
+    {
+        Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
+        Assert.SkipUnless(Programs.Installed("ipmi_sim", "mkfs.ext4"), Programs.Missing("ipmi_sim", "mkfs.ext4"));
+        Assert.SkipUnless(File.Exists("/usr/lib/ocf/resource.d/heartbeat/Dummy"), "not installed: resource-agents");
+        Assert.SkipUnless(File.Exists("/dev/loop-control"), "needs loop devices");
+        using TemporaryFolder folder = new();
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
+        string[] arguments = ["services", "--quick", "--only", "cluster,slow-checks,failing-stop", "--json", folder["out.json"]];
+
+        ProcessResult result = await ProcessRunner.RunAsync(program, arguments, s_limit);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        JsonElement rows = JsonElement.Parse(await File.ReadAllTextAsync(folder["out.json"])).GetProperty("disturbances");
+        Assert.Equal([0, 1], rows.EnumerateArray().Select(row => row.GetProperty("powerOffs").GetInt32()));
     }
 
     [Fact]
