@@ -214,7 +214,10 @@ public sealed class CheckerTests
         Daemon at = _world.Machines[1].Daemon!;
         Membership.FenceOperation? operation = null;
         _story.Until("n1 is being fenced", () => (operation = at.Core.State.Operations.FirstOrDefault(o => o.Attempts.Count > 0)) is not null);
-        GovernorChecker checker = new(_world);
+        FenceLog fences = new(_ => { });
+        FenceOpenedEvent opened = new() { Operation = operation!.Id.Value, Node = 1, Requester = operation.Requester };
+        fences.Observe(new ClusterEvent { FenceOpened = opened }, _world.Now);
+        GovernorChecker checker = new(_world, fences);
         Command raise = new() { FeatureRaise = new FeatureRaise { Level = Membership.FeatureLevels.Fencing } };
         Settings settings = new() { Fencing = new FencingSettings { WindowMs = 60_000, WindowMax = 1 } };
         FenceAttemptStartedEvent started = new() { Operation = operation!.Id.Value, Attempt = 1, Node = 1, Name = "n1", Action = AttemptAction.SwitchOff };
@@ -252,7 +255,7 @@ public sealed class CheckerTests
     public void An_attempt_beyond_as_many_as_may_fail_is_caught_unless_an_operator_let_it_go_on_or_the_executor_was_lost(
         string failure, bool isReleased, long proposedMsAfterFailure, bool isCaught)
     {
-        GovernorChecker checker = new(_world);
+        GovernorChecker checker = new(_world, new FenceLog(_ => { }));
         Command raise = new() { FeatureRaise = new FeatureRaise { Level = Membership.FeatureLevels.Fencing } };
         checker.Committed(Daemon, new LogEntry(new LogIndex(5), new Term(1), EntryKind.Command, raise.ToByteArray()), first: true);
         Settings settings = new() { Fencing = new FencingSettings { AttemptsMax = 1 } };
