@@ -11,12 +11,14 @@ internal sealed class ConformanceCluster
     private MonotonicTime _now = new(1_000_000_000);
     private ulong _lastRead;
 
-    public ConformanceCluster(ConformanceEngines engines, int spares = 0)
+    public ConformanceCluster(int spares = 0)
     {
         NodeId[] nodes = [.. Enumerable.Range(1, 3 + spares).Select(i => new NodeId((uint)i))];
         NodeId[] voters = nodes[..3];
-        EngineStart start = engines.NewCluster(voters);
-        Nodes = [.. nodes.Select(id => new ConformanceNode(id, recovered => start(id, recovered, _now)))];
+        Nodes = [.. nodes.Select(id => new ConformanceNode(id, recovered => new RaftNode(
+            new RaftOptions { Self = id, Voters = voters, Seed = id.Value, TrailingEntries = 0, MaxTrailingBytes = 0 },
+            recovered,
+            _now)))];
         foreach (ConformanceNode node in Nodes)
         {
             node.Start();

@@ -1,9 +1,9 @@
 namespace Cluster.Consensus.Tests.Conformance;
 
 // Who takes part, and who leads.
-public abstract partial class ReplicatedLogConformance
+public sealed partial class ReplicatedLogConformance
 {
-    private readonly ConformanceCluster _growing = new(engines, spares: 1);
+    private readonly ConformanceCluster _growing = new(spares: 1);
 
     [Fact]
     public void An_added_node_is_given_everything_and_can_be_made_a_voter()

@@ -1,7 +1,7 @@
 namespace Cluster.Consensus.Tests.Conformance;
 
 // Snapshots, and everything together at random.
-public abstract partial class ReplicatedLogConformance
+public sealed partial class ReplicatedLogConformance
 {
     [Fact]
     public void A_snapshot_takes_the_place_of_the_log_it_covers()

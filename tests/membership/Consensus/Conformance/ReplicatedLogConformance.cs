@@ -4,9 +4,9 @@ namespace Cluster.Consensus.Tests.Conformance;
 /// What any engine behind <see cref="IReplicatedLog"/> must do. The cluster itself checks at every step that entries come in order and
 /// once, that all state machines agree, that a term has one leader, and that reads are answered once.
 /// </summary>
-public abstract partial class ReplicatedLogConformance(ConformanceEngines engines)
+public sealed partial class ReplicatedLogConformance
 {
-    private readonly ConformanceCluster _cluster = new(engines);
+    private readonly ConformanceCluster _cluster = new();
 
     [Fact]
     public void Somebody_leads_and_all_others_know_who()
