@@ -15,6 +15,9 @@ internal sealed class ScriptedLog : IReplicatedLog
 
     public int Abdications { get; private set; }
 
+    /// <summary>How many proposals were made, taken or not.</summary>
+    public int Asked { get; private set; }
+
     /// <summary>Whether proposals are refused, as when too much is uncommitted.</summary>
     public bool IsFull { get; set; }
 
@@ -81,6 +84,7 @@ internal sealed class ScriptedLog : IReplicatedLog
 
     public bool TryPropose(ReadOnlyMemory<byte> payload, MonotonicTime now, out LogIndex index)
     {
+        Asked++;
         index = default;
         if (!Status.IsLeader || IsFull)
         {

@@ -1,10 +1,12 @@
+using Cluster.Membership.Tests;
+
 namespace Cluster.Consensus.Tests.Proposals;
 
 public class PendingProposalsTests
 {
     private static readonly NodeId s_self = new(1);
     private static readonly NodeId s_other = new(2);
-    private readonly SettableLog _log = new();
+    private readonly ScriptedLog _log = new();
     private readonly List<RaftMessage> _sent = [];
     private readonly PendingProposals<string> _pending;
     private MonotonicTime _now = new(0);
@@ -14,29 +16,29 @@ public class PendingProposalsTests
     [Fact]
     public void On_the_leader_each_is_proposed_once_a_term()
     {
-        _log.Lead(1);
+        _log.Lead(_now, 1);
         Add(1);
         Tick(500);
-        Assert.Equal([1], _log.Proposed);
+        Assert.Equal([1], Proposed());
 
         // A later term may have lost it.
-        _log.Lead(2);
+        _log.Lead(_now, 2);
         Tick();
-        Assert.Equal([1, 1], _log.Proposed);
+        Assert.Equal([1, 1], Proposed());
         Assert.Empty(_sent);
     }
 
     [Fact]
     public void What_is_refused_for_now_is_proposed_with_the_next_input()
     {
-        _log.Lead(1);
+        _log.Lead(_now, 1);
         _log.IsFull = true;
         Add(1);
         Tick();
         _log.IsFull = false;
         Tick();
 
-        Assert.Equal([1], _log.Proposed);
+        Assert.Equal([1], Proposed());
     }
 
     [Fact]
@@ -81,9 +83,9 @@ public class PendingProposalsTests
         Tick(10_000);
         Assert.Empty(_sent);
 
-        _log.Lead(2);
+        _log.Lead(_now, 2);
         Tick();
-        Assert.Equal([1], _log.Proposed);
+        Assert.Equal([1], Proposed());
     }
 
     [Fact]
@@ -105,7 +107,7 @@ public class PendingProposalsTests
     [Fact]
     public void Nothing_is_looked_at_while_nothing_is_due()
     {
-        _log.Lead(1);
+        _log.Lead(_now, 1);
         Add(1);
         Tick();
         _log.IsFull = true;
@@ -114,6 +116,8 @@ public class PendingProposalsTests
 
         Assert.Equal(asked, _log.Asked);
     }
+
+    private List<int> Proposed() => [.. _log.Waiting.Select(entry => (int)entry.Payload.Span[0])];
 
     private void Add(ulong sequence) => _pending.Add(sequence, new[] { (byte)sequence }, $"{sequence}");
 
