@@ -1,4 +1,5 @@
 using Cluster.Simulation.Faults.Partial;
+using Cluster.Simulation.Power;
 using Cluster.Simulation.Sessions;
 using Cluster.Simulation.Worlds;
 
@@ -17,8 +18,8 @@ internal sealed class FaultSchedule(Site world)
         new MessageDuplication(),
         new MessageReordering(),
         new MessageDelay(),
-        new SymmetricCut(),
-        new AsymmetricCut(),
+        new NetworkCut(both: true),
+        new NetworkCut(both: false),
         new LinkCut(),
         new LeaderCut(),
         new Usurpation(),
@@ -44,13 +45,13 @@ internal sealed class FaultSchedule(Site world)
         new OrderlyStop(),
         new HolderCrash(),
         new HolderLeave(),
-        new BmcUnreachable(),
-        new BmcWrongPassword(),
-        new BmcSlow(),
-        new BmcLying(),
-        new BmcBoasting(),
-        new BmcMute(),
-        new BmcFlapping(),
+        new FaultyBmc("bmc-unreachable", BmcFault.Unreachable),
+        new FaultyBmc("bmc-wrong-password", BmcFault.WrongPassword),
+        new FaultyBmc("bmc-slow", BmcFault.Slow),
+        new FaultyBmc("bmc-lying", BmcFault.Lying),
+        new FaultyBmc("bmc-boasting", BmcFault.Boasting),
+        new FaultyBmc("bmc-mute", BmcFault.Mute),
+        new FaultyBmc("bmc-flapping", BmcFault.Flapping),
         new BmcWrongHost(),
         new DeviceTurn(),
         new OperatorOverride(),

@@ -3,15 +3,15 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Faults;
 
-/// <summary>A power switch works now and then for a while.</summary>
-internal sealed class BmcFlapping : MembershipFault
+/// <summary>A power switch misbehaves in one way for a while.</summary>
+internal sealed class FaultyBmc(string name, BmcFault fault) : MembershipFault
 {
-    public override string Name => "bmc-flapping";
+    public override string Name => name;
 
     protected override void Strike(World world, RandomStream random)
     {
         Bmc bmc = random.Pick(random.Pick(world.Members).Bmcs);
-        bmc.Fault = BmcFault.Flapping;
+        bmc.Fault = fault;
         world.After(Within(world, random.LogMs(200, 15_000)), () => bmc.Fault = BmcFault.None);
     }
 }
