@@ -5,9 +5,9 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Cluster.Api.Server.Hooks;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Locks.Tests.Support;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
-using Microsoft.Extensions.Logging;
 
 namespace Cluster.Api.Server.Tests;
 
@@ -18,7 +18,7 @@ public sealed class HookTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly FakeCluster _cluster = new();
-    private readonly Lines _log = new();
+    private readonly CapturingLogger _log = new();
 
     private string Told => _folder["told"];
 
@@ -343,39 +343,5 @@ public sealed class HookTests : IDisposable
             Grace = TimeSpan.FromMilliseconds(200),
         };
         return new HookService(_cluster, change?.Invoke(options) ?? options, _log);
-    }
-
-    /// <summary>A log that is kept.</summary>
-    private sealed class Lines : ILogger
-    {
-        private readonly Lock _gate = new();
-        private readonly List<string> _lines = [];
-
-        public IReadOnlyList<string> All
-        {
-            get
-            {
-                lock (_gate)
-                {
-                    return [.. _lines];
-                }
-            }
-        }
-
-        public Task UntilAsync(string part) => Eventually.Holds(
-            () => All.Any(line => line.Contains(part, StringComparison.Ordinal)), $"the log to say '{part}'", () => string.Join("\n", All));
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            lock (_gate)
-            {
-                _lines.Add(formatter(state, exception));
-            }
-        }
     }
 }

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing.Driver;
-using Microsoft.Extensions.Logging;
+using Cluster.Locks.Tests.Support;
 
 namespace Cluster.Api.Server.Tests.Telemetry;
 
@@ -60,7 +60,7 @@ public sealed class ExportTests
     public async Task A_signal_that_is_refused_says_nothing_of_the_other()
     {
         await using Collector collector = await Collector.StartAsync();
-        var lines = new Lines();
+        var lines = new CapturingLogger();
         ExportWatch[] watches = [new(collector.Address, "traces") { Log = lines }, new(collector.Address, "logs") { Log = lines }];
         for (int round = 0; round < 3; round++)
         {
@@ -72,7 +72,7 @@ public sealed class ExportTests
             }
         }
 
-        Assert.Contains("does not accept traces: it responds with status 404", Assert.Single(lines.Written), StringComparison.Ordinal);
+        Assert.Contains("does not accept traces: it responds with status 404", Assert.Single(lines.All), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -87,16 +87,5 @@ public sealed class ExportTests
         JsonElement serving = Assert.Single(lines, line => line.GetProperty("EventId").GetInt32() == 5301);
         Assert.StartsWith("http://", serving.GetProperty("State").GetProperty("Addresses").GetString(), StringComparison.Ordinal);
         Assert.True(serving.GetProperty("Timestamp").TryGetDateTimeOffset(out _));
-    }
-
-    private sealed class Lines : ILogger
-    {
-        public List<string> Written { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Written.Add(formatter(state, exception));
     }
 }

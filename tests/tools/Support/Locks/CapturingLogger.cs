@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Cluster.Tests.Support;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Tests.Support;
@@ -12,6 +13,11 @@ public sealed class CapturingLogger : ILogger
 
     /// <summary>What must not happen in a test that provokes no failure.</summary>
     public IReadOnlyList<string> Errors => [.. _entries.Where(e => e.Level >= LogLevel.Error).Select(e => e.Text)];
+
+    public IReadOnlyList<string> All => [.. _entries.Select(e => e.Text)];
+
+    public Task UntilAsync(string part) => Eventually.Holds(
+        () => All.Any(line => line.Contains(part, StringComparison.Ordinal)), $"the log to say '{part}'", ToString);
 
     public override string ToString() => string.Join(Environment.NewLine, _entries.Select(e => $"{e.Event.Id} {e.Text}"));
 
