@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Cluster.Api.Archive;
@@ -85,18 +84,7 @@ internal sealed class ApiFixture : IAsyncDisposable
     public Endpoint Endpoint(string operation) => Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
         .Single(endpoint => $"{endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods[0]} {endpoint.RoutePattern.RawText}" == operation);
 
-    public HttpClient SocketClient() => new(new SocketsHttpHandler
-    {
-        ConnectCallback = async (_, cancellation) =>
-        {
-            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(SocketPath), cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        },
-    })
-    {
-        BaseAddress = new Uri("http://localhost"),
-    };
+    public HttpClient SocketClient() => UnixHttp.Client(SocketPath, Eventually.Deadline);
 
     public async Task<JsonElement> GetAsync(string path)
     {

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 
@@ -172,18 +171,5 @@ internal sealed class ProcessNodes : IAsyncDisposable
         return file;
     }
 
-    private HttpClient Client(int at)
-    {
-        string socketPath = Path.Combine(_folder, $"n{at + 1}.sock");
-        var handler = new SocketsHttpHandler
-        {
-            ConnectCallback = async (_, cancellation) =>
-            {
-                var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-                await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), cancellation);
-                return new NetworkStream(socket, ownsSocket: true);
-            },
-        };
-        return new HttpClient(handler) { BaseAddress = new Uri("http://localhost"), Timeout = Eventually.Deadline };
-    }
+    private HttpClient Client(int at) => UnixHttp.Client(SocketOf(at), Eventually.Deadline);
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
@@ -82,16 +81,7 @@ internal sealed class GrpcNode : IAsyncDisposable
     public async Task<HeldLock> RivalAsync(LockFlags flags = LockFlags.None) =>
         await (await Node.Others[0].ConnectAsync()).LockAsync("r", LockMode.EX, new LockRequestOptions { Flags = flags });
 
-    public LockService.LockServiceClient Local() => Connect("http://localhost", new SocketsHttpHandler
-    {
-        UseProxy = false,
-        ConnectCallback = async (_, cancellation) =>
-        {
-            Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_folder["grpc.sock"]), cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        },
-    });
+    public LockService.LockServiceClient Local() => Connect("http://localhost", UnixHttp.Handler(_folder["grpc.sock"]));
 
     public LockService.LockServiceClient Remote(string name = "app") => Remote(Issue(name, "lock"));
 

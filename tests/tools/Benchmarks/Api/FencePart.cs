@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.Http.Json;
-using System.Net.Sockets;
 using Cluster.Api.Contract;
 using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Fencing;
@@ -37,7 +36,7 @@ internal static class FencePart
         await using IpmiSimProcess bmc = await IpmiSimProcess.StartAsync(new IpmiSimOptions { User = LocalCluster.BmcUser, Password = LocalCluster.BmcPassword, ChassisControl = target.Power.CommandLine });
         using AnswerClock clock = new(bmc.Port);
         using HttpClient byRest = new() { BaseAddress = follower.ApiUrl, Timeout = s_limit };
-        using HttpClient bySocket = SocketClient(leader);
+        using HttpClient bySocket = UnixHttp.Client(leader.ApiSocket, s_limit);
         await using EventEar ear = new(cluster, leader);
         await AddDeviceAsync(byRest, target, clock.Port);
 
@@ -130,18 +129,4 @@ internal static class FencePart
 
         await Task.Delay(TimeSpan.FromSeconds(3)); // its first probes
     }
-
-    private static HttpClient SocketClient(NodeDefinition node) => new(new SocketsHttpHandler
-    {
-        ConnectCallback = async (_, cancellation) =>
-        {
-            Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(node.ApiSocket), cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        },
-    })
-    {
-        BaseAddress = new Uri("http://localhost"),
-        Timeout = s_limit,
-    };
 }
