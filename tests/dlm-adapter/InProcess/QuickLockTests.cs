@@ -7,19 +7,7 @@ public sealed class QuickLockTests
 {
     private static readonly ResourceName Name = ResourceName.Create("r");
 
-    public static TheoryData<LockMode, LockMode> Pairs()
-    {
-        TheoryData<LockMode, LockMode> pairs = [];
-        foreach (LockMode held in Enum.GetValues<LockMode>())
-        {
-            foreach (LockMode asked in Enum.GetValues<LockMode>())
-            {
-                pairs.Add(held, asked);
-            }
-        }
-
-        return pairs;
-    }
+    public static TheoryData<LockMode, LockMode> Pairs() => Cluster.Locks.Tests.LockCompatibilityTests.Pairs();
 
     [Theory]
     [MemberData(nameof(Pairs))]

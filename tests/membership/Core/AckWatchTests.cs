@@ -181,12 +181,5 @@ public sealed class AckWatchTests
     }
 
     // Nodes 2 and 3 ask for their leases all the while.
-    private void Run(TimeSpan span) => _driver.Run(span, () =>
-    {
-        foreach (uint node in new uint[] { 2, 3 })
-        {
-            Incarnation life = _driver.Node.State.FindNode(new NodeId(node))!.Incarnation;
-            _driver.Receive(new LeaseRequest(new NodeId(node), new NodeId(1), life, _driver.Now, _driver.Log.Status.Term));
-        }
-    });
+    private void Run(TimeSpan span) => _driver.Run(span, () => _driver.Hear(2, 3));
 }
