@@ -19,9 +19,6 @@ internal sealed class ChaosClient(NodeGroup group, ulong firstId)
     /// <summary>Everything it proposed; to be read when <see cref="RunAsync"/> has ended.</summary>
     public ICollection<ProposalRecord> Records => _records.Values;
 
-    /// <summary>How many acknowledgements it has.</summary>
-    public int AcknowledgedCount => _records.Values.Count(record => record.Acknowledged != 0);
-
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken end)
     {

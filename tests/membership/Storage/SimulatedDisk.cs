@@ -56,14 +56,6 @@ internal sealed class SimulatedDisk
         }
     }
 
-    public SimulatedFile File(string name)
-    {
-        lock (_gate)
-        {
-            return _names[name];
-        }
-    }
-
     /// <summary>Opens the folder for a new process; files of an earlier one go dead.</summary>
     public IStorageDevice Start()
     {

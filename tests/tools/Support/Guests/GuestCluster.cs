@@ -62,9 +62,6 @@ public sealed class GuestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The file of a shared disk, counted from 0.</summary>
-    public string SharedDiskPath(int number) => _machines.Files.SharedDisk(number);
-
     /// <summary>
     /// Waits until every guest holds a lease and sees all nodes up, and its cluster-dlmd is ready. Then it has each BMC probed:
     /// "off" is evidence only from a BMC that has reported its node as on.
