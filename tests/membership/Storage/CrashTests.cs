@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Simulation.Disks;
 
 namespace Cluster.Storage.Tests;
 
@@ -118,11 +119,11 @@ public sealed class CrashTests
 
             // The last write is not synced: a cut may take any of it, flips must not pass for one.
             SimulatedFile file = disk.Segments()[(int)random.Below(log.Segments)];
-            int used = file.Contents.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+            int used = file.Contents.LastIndexOfAnyExcept((byte)0) + 1;
             if (random.Chance(0.3))
             {
                 int from = (int)random.Below((ulong)used);
-                file.Contents.AsSpan(from).Clear();
+                file.Contents[from..].Clear();
                 try
                 {
                     WriteAheadLog.Open(Options, disk.Start(), out RecoveredLog cut);

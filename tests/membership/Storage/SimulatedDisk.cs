@@ -1,4 +1,6 @@
 using Cluster.Consensus;
+using Cluster.Simulation.Disks;
+using Cluster.Simulation.Worlds;
 using Cluster.Storage.Devices;
 using Cluster.Storage.Format;
 
@@ -77,7 +79,7 @@ internal sealed class SimulatedDisk
             _unsyncedNames.Clear();
             foreach (SimulatedFile file in _names.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => pair.Value))
             {
-                file.PowerCut(ref random);
+                file.PowerCut(new RandomStream(random.Next()), garble: 0);
             }
         }
     }

@@ -309,7 +309,7 @@ public sealed class SnapshotStoreTests
                 log.Write([model.Append(1, new byte[500])]);
             }
         });
-        Assert.All(disk.Segments().Skip(1), next => Assert.False(next.Contents.AsSpan(SegmentHeader.PageBytes).ContainsAnyExcept((byte)0)));
+        Assert.All(disk.Segments().Skip(1), next => Assert.False(next.Contents[SegmentHeader.PageBytes..].ContainsAnyExcept((byte)0)));
     }
 
     private static LogFolder WithSnapshot(byte[] state, out string name)

@@ -20,6 +20,9 @@ internal sealed class SimulatedFile
     /// <summary>Bytes in the file as a process sees it.</summary>
     public int Length => _length;
 
+    /// <summary>What a process reads.</summary>
+    public Span<byte> Contents => _cache.AsSpan(0, _length);
+
     /// <summary>Bytes that are on disk for certain.</summary>
     public int DiskLength => _diskLength;
 
@@ -76,6 +79,9 @@ internal sealed class SimulatedFile
 
         _dirty.Clear();
     }
+
+    /// <summary>Writing back fails for every page.</summary>
+    public void LoseDirtyPages() => _dirty.Clear();
 
     /// <summary>The machine loses power: each unsynced sector is on disk in one of its versions, or not at all.</summary>
     /// <param name="random">Chooses.</param>
