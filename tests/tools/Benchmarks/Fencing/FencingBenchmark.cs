@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Cluster.Benchmarks.Consensus;
+using Cluster.Benchmarks.Detection;
 using Cluster.Tests.Support;
 
 namespace Cluster.Benchmarks.Fencing;
@@ -38,7 +39,7 @@ internal static class FencingBenchmark
             await BmcAloneAsync(options, folder, report, stop.Token);
             await AtOnceAsync(options, folder, report, stop.Token);
             FencingTargets.Judge(report);
-            Console.Write(FencingText.Tail(report));
+            Console.Write(DetectionText.Tail(report.Verdicts, report.Method));
             if (options.JsonFile is { } file)
             {
                 await File.WriteAllTextAsync(file, JsonSerializer.Serialize(report, FencingJson.Default.FencingReport), stop.Token);

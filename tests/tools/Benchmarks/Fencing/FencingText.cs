@@ -28,16 +28,5 @@ internal static class FencingText
     public static string Row(FencingRow row) =>
         Inv($"{row.Tool,-15} {row.Action,-13} {row.Targets,7} {row.Ms.Count,8} {row.MedianMs,11:0.00} {row.WorstMs,10:0.00}\n");
 
-    public static string Tail(FencingReport report)
-    {
-        StringBuilder text = new("\n");
-        foreach (Verdict verdict in report.Verdicts)
-        {
-            text.AppendLine($"{(verdict.Met ? "met    " : "NOT MET")}  {verdict.What}: {verdict.Measured} (target {verdict.Target})");
-        }
-
-        return text.AppendLine().AppendJoin('\n', report.Method.Select(line => $"- {line}")).AppendLine().ToString();
-    }
-
     private static string Inv(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

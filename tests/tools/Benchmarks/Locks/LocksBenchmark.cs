@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cluster.Benchmarks.Consensus;
+using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Locks.Deaths;
 using Cluster.Benchmarks.Locks.Others;
 using Cluster.Benchmarks.Locks.Servers;
@@ -21,7 +22,7 @@ internal static class LocksBenchmark
             Console.WriteLine(LocksText.Head(report.Machine));
             await MeasureAsync(options, folder, report);
             LocksTargets.Judge(report);
-            Console.Write(LocksText.Tail(report));
+            Console.Write(DetectionText.Tail(report.Verdicts, report.Method));
             if (options.JsonFile is { } file)
             {
                 await File.WriteAllTextAsync(file, JsonSerializer.Serialize(report, LocksJson.Default.LocksReport));

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Cluster.Benchmarks.Report;
 
 namespace Cluster.Benchmarks.Locks;
@@ -44,17 +43,6 @@ internal static class LocksText
                   an uncontended lock takes {deaths.TableBytes:0} B at its master, {deaths.TotalBytes:0} B with its holder and the directory
 
         """);
-
-    public static string Tail(LocksReport report)
-    {
-        StringBuilder text = new("\n");
-        foreach (Verdict verdict in report.Verdicts)
-        {
-            text.AppendLine($"{(verdict.Met ? "met    " : "NOT MET")}  {verdict.What}: {verdict.Measured} (target {verdict.Target})");
-        }
-
-        return text.AppendLine().AppendJoin('\n', report.Method.Select(line => $"- {line}")).AppendLine().ToString();
-    }
 
     private static string Row(string part, string what, OperationCost cost) => Inv($"{part,-9} {what,-36} {cost.Ns,8:0} ns {cost.Bytes,6:0} B\n");
 
