@@ -17,6 +17,12 @@ internal sealed class CatchUpWatch(SettingsInForce settings, ClusterState state,
     /// <summary>Followers take note too, in case they come to lead.</summary>
     public void Applied(Command command, CommandOutcome outcome, in LogEntry entry, MonotonicTime now)
     {
+        // A daemon sends its request again until it has read it. The copies are neither progress nor further starts.
+        if (outcome.Index != entry.Index.Value)
+        {
+            return;
+        }
+
         // A daemon that is behind may not know the count of resumptions. It asks again when it has read the refusal.
         uint? number = command.NodeResume is { } resume && (outcome.Accepted || outcome.Code == OutcomeCode.Stale) ? resume.Node
             : outcome.Id == entry.Index.Value ? command.NodeJoin?.Node

@@ -82,6 +82,24 @@ public sealed class CatchUpWatchTests
         Assert.Equal(NodeLifeState.Down, _driver.StateOf(2));
     }
 
+    [Theory]
+    [InlineData(1u, NodeLifeState.Up)]
+    [InlineData(0u, NodeLifeState.Down)]
+    public void Copies_of_one_resumption_change_nothing(uint progress, NodeLifeState expected)
+    {
+        _driver.Run(TimeSpan.FromSeconds(3), () => _driver.Hear(2, 3));
+        Command resumption = Resumption(0);
+        (resumption.Proposer, resumption.Request) = (2, 77);
+
+        for (uint second = 0; second < 20; second++)
+        {
+            _driver.Commit(resumption);
+            Answer(1, _ => Beat(second * progress));
+        }
+
+        Assert.Equal(expected, _driver.StateOf(2));
+    }
+
     private void CrashAndResume(uint resumptions)
     {
         _driver.Run(TimeSpan.FromSeconds(3), () => _driver.Hear(2, 3));
@@ -91,10 +109,15 @@ public sealed class CatchUpWatchTests
     private void ResumeLate(uint resumptions)
     {
         _driver.Run(TimeSpan.FromSeconds(5), () => _driver.Hear(3));
+        _driver.Commit(Resumption(resumptions));
+    }
+
+    private Command Resumption(uint resumptions)
+    {
         NodeRecord node = _driver.Node.State.FindNode(s_reader)!;
         NodeResume resume = new() { Node = 2, Incarnation = node.Incarnation.Value, Nonce = 77, BootId = node.BootId };
         (resume.Resumptions, resume.FeatureLevel) = (resumptions, FeatureLevels.Understood);
-        _driver.Commit(new Command { NodeResume = resume });
+        return new Command { NodeResume = resume };
     }
 
     private void Answer(int seconds, Func<uint, RaftMessage> answerOf)
