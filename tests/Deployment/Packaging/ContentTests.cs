@@ -9,7 +9,6 @@ namespace Cluster.Packaging.Tests;
 public sealed partial class ContentTests(BuiltPackages packages)
 {
     [Fact]
-    [Tier(Tier.Full)]
     public async Task Lintian_reports_no_error_and_only_the_runtimes_zlib_is_overridden()
     {
         Assert.SkipUnless(Programs.Installed("lintian"), Programs.Missing("lintian"));

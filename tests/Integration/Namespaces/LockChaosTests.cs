@@ -12,7 +12,6 @@ namespace Cluster.Integration.Tests.Namespaces;
 /// greater than the one before. CLUSTER_LOCK_CHAOS_SECONDS makes it last longer than an ordinary run; CLUSTER_CHAOS_SEED repeats a
 /// run's choices, though not its timing.
 /// </summary>
-[Tier(Tier.Full)]
 public class LockChaosTests(ITestOutputHelper output)
 {
     private const int Size = 3;
@@ -23,10 +22,13 @@ public class LockChaosTests(ITestOutputHelper output)
     // The lan profile takes 1.2 s at most.
     private static readonly TimeSpan s_untilNoticed = TimeSpan.FromSeconds(2);
 
+    [Tier(Tier.Shipped)]
+    [Exclusive]
     [Fact]
     public Task Two_never_hold_what_excludes_the_other_whatever_happens_to_their_machines() =>
         RunAsync(Engines.BuiltIn, 15, TimeSpan.Zero);
 
+    [Tier(Tier.Full)]
     [Theory]
     [InlineData(Engines.BuiltIn)]
     [InlineData(Engines.DotNext)]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Cluster.Api.Server.Tests.Support;
 
@@ -27,8 +28,10 @@ public sealed class NoMajorityTests
             && !quorum.GetProperty("quorate").GetBoolean() && !quorum.GetProperty("lease").GetProperty("held").GetBoolean());
         foreach (OperationRow row in OperationRows.All)
         {
+            long started = Stopwatch.GetTimestamp();
             using HttpResponseMessage response = await nodes.SendAsync(0, row.Method, row.Path, row.Body);
             string text = await response.Content.ReadAsStringAsync();
+            Assert.True(Stopwatch.GetElapsedTime(started) < TimeSpan.FromSeconds(30), $"{row} took {Stopwatch.GetElapsedTime(started)}");
             if (row.Operation.StartsWith("GET /v1", StringComparison.Ordinal))
             {
                 Assert.True((int)response.StatusCode < 500, $"{row} answered {text}");
