@@ -62,6 +62,7 @@ public sealed class RunnerTests
     [InlineData("tests/tools/Runner/Deleted.cs", 0, null)]
     [InlineData("membership/Primitives/Deleted.cs", 60, null)]
     [InlineData("membership/Primitives/Deleted.cs", 0, "for lack of time")]
+    [InlineData("tests/membership/Transport/Relay.cs", 60, null)]
     [InlineData("Directory.Build.props", 60, null)]
     [InlineData("tests/api/Page/Deleted.cs", 60, "not built from what changed")]
     public async Task A_change_runs_what_it_can_affect_and_names_the_rest(string file, int minutes, string? leftOut)

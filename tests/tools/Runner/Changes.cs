@@ -26,7 +26,8 @@ internal sealed partial class Changes
             .. files.Where(file => Begins(file, "tests/") && Path.GetExtension(file) == ".cs" && File.Exists(file))
                 .Select(file => (Namespace().Match(File.ReadAllText(file)).Value, Path.GetFileName(file).Split('.')[0])),
         ];
-        string[] reached = [.. files.Select(ProjectOf).OfType<string>().Distinct()];
+        string[] reached =
+            [.. _projects.Where(project => files.Any(file => ProjectOf(file) == project || Links(project, file)))];
         for (int step = 0; reached.Length > 0; step++)
         {
             Array.ForEach(reached, project => _steps[project] = step);
@@ -52,11 +53,18 @@ internal sealed partial class Changes
 
     private static bool Begins(string text, string prefix) => text.StartsWith(prefix, StringComparison.Ordinal);
 
-    private static IEnumerable<string> ProjectsIn(string file) => ProjectPath().Matches(File.ReadAllText(file))
+    private static IEnumerable<string> ProjectsIn(string file) => PathsIn(file, ProjectPath());
+
+    private static bool Links(string project, string file) => PathsIn(project, LinkedSource()).Any(path => Begins(file, path));
+
+    private static IEnumerable<string> PathsIn(string file, Regex pattern) => pattern.Matches(File.ReadAllText(file))
         .Select(match => Path.GetRelativePath(".", Path.Combine(Path.GetDirectoryName(file)!, match.Value.Replace('\\', '/'))));
 
     [GeneratedRegex("(?<=\")[^\"]+\\.csproj(?=\")")]
     private static partial Regex ProjectPath();
+
+    [GeneratedRegex("(?<=<Compile Include=\")[^\"*]+")]
+    private static partial Regex LinkedSource();
 
     [GeneratedRegex(@"(?<=^namespace )[\w.]+", RegexOptions.Multiline)]
     private static partial Regex Namespace();

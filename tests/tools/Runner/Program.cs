@@ -57,6 +57,11 @@ foreach ((string name, List<Job> jobs) in queues)
         continue;
     }
 
+    if (passed is not null)
+    {
+        File.Delete(passed);
+    }
+
     int unproven = report.Unproven;
     await JobQueue.RunAsync(Tables.InStartingOrder(jobs).OrderBy(DistanceTo), RunAsync);
     phases.Add((name, Stopwatch.GetElapsedTime(began)));
@@ -64,10 +69,6 @@ foreach ((string name, List<Job> jobs) in queues)
     if (passed is not null && report.Unproven == unproven)
     {
         File.WriteAllText(passed, "");
-    }
-    else if (passed is not null)
-    {
-        File.Delete(passed);
     }
 }
 
@@ -83,14 +84,16 @@ int? DistanceTo(Job job) => changes is not null && job is Suite suite ? changes.
 async Task RunAsync(Job job)
 {
     // With half as much again, because a suite's time depends on those beside it.
-    TimeSpan ends = phases.Aggregate(Stopwatch.GetElapsedTime(began), (sum, phase) => sum + phase.Took)
-        + (Tables.DurationOf(job) * 1.5);
+    TimeSpan ends = Stopwatch.GetElapsedTime(began) + (Tables.DurationOf(job) * 1.5);
+    TimeSpan? left = phases.Aggregate(options.Limit, (rest, phase) => rest - phase.Took);
     switch (DistanceTo(job))
     {
         case null:
             report.LeaveOut(job.Name, "not built from what changed");
             break;
-        case > 0 when ends > options.Limit:
+
+        // However long the build took, the tests get half of the limit.
+        case > 0 when ends > left && ends > options.Limit / 2:
             report.LeaveOut(job.Name, "for lack of time, though the changes can affect them (--all runs them)");
             break;
         default:
