@@ -14,7 +14,7 @@ case $1 in
     read -r id </proc/sys/kernel/random/uuid
     echo "$id" >boot-id
     echo $((16#1${id:24})) >mark.new && mv mark.new mark
-    ulimit -S -x "$(<mark)" || echo "RLIMIT_LOCKS has a hard limit, so a power-off ends only the process group" >&2
+    ulimit -S -x "$(<mark)" || { : >mark && echo "RLIMIT_LOCKS has a hard limit, so a power-off ends only the group" >&2; }
     mkdir -p run
     rm -rf run/* run/.[!.]*
     export CLUSTER_BOOT_ID=$id

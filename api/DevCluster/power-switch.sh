@@ -30,6 +30,10 @@ alive() {
   [ -f "$here/pgid" ] || return 1
   group=$(<"$here/pgid") mark=''
   [ ! -f "$here/mark" ] || mark=$(<"$here/mark")
+  # After a power-off, another program may get the group's number.
+  local limits=''
+  { read -r -d '' limits <"/proc/$group/limits"; } 2>/dev/null
+  [[ -z $mark || -z $limits || $limits == *" $mark "* ]] || group=none
   group_lives || [ -n "$(marked)" ]
 }
 
