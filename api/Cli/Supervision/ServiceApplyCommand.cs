@@ -25,7 +25,8 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
 
     private readonly Option<bool> _force = new("--force")
     {
-        Description = "Change the resources of a service that may be running. What only the former ones would stop is left.",
+        Description = "Change the resources of a service that may be running. What only the former ones would stop is left. "
+            + "Also overrule an agent's validate-all.",
     };
 
     private readonly Option<bool> _wait = new("--wait") { Description = "Wait until the services run, or have failed." };
