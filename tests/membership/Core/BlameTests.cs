@@ -66,7 +66,9 @@ public sealed class BlameTests
         Run(s_deadline / 2);
         Assert.Contains("or until n3 is fenced, in 5 s", _driver.Node.WaitsFor(Group, _driver.Now));
         Run(s_deadline);
-        Assert.Contains("n3 to be fenced, as the deadline has passed", _driver.Node.WaitsFor(Group, _driver.Now));
+        Assert.Matches(
+            @"or until n3 is fenced; operation \d+ is held back: it is in maintenance",
+            string.Join('\n', _driver.Node.WaitsFor(Group, _driver.Now)));
     }
 
     [Fact]
