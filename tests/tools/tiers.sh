@@ -153,6 +153,8 @@ run_tests() {
   # Most processes live for less than a minute. Profile-guided compilation, and optimizing a method before its 1024th call,
   # cost them more than they gain.
   export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
+  # With several suites at once, an idle thread that spins takes the CPU from one that has work.
+  export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   [ "$tier $#" != "default 0" ] || begin_release_build
   phase "install and build" install_and_build "${tier/changed/default}" "$solution"
   [ "$tier" != full ] || phase images images_for "$part"

@@ -209,6 +209,9 @@ public sealed class MemberProcessTests
         string program = Path.Combine(AppContext.BaseDirectory, "Cluster.Membership.Tests.dll");
         var start = new ProcessStartInfo("dotnet", [program, "member", node.SocketPath, group, $"{grace.TotalMilliseconds}"]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.RedirectStandardInput = true;
+
+        // As in lockd. On a loaded machine a spinning thread always waits for a CPU, so its process counts as busy.
+        start.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
         return Process.Start(start)!;
     }
 }

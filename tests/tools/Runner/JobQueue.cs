@@ -4,7 +4,7 @@ namespace Cluster.Tests.Runner;
 internal static class JobQueue
 {
     // Each suite runs a test on every core, but most tests wait much of their time.
-    private const int MaxShared = 4;
+    private const int MaxShared = 3;
     private const int MaxCpuBound = 2;
 
     public static async Task RunAsync(IEnumerable<Job> jobs, Func<Job, Task> run)

@@ -19,6 +19,7 @@ public sealed partial class AlertRulesTests
     }
 
     [Fact]
+    [CpuBound]
     public async Task Each_alert_fires_when_it_should_and_only_then()
     {
         SkipWithoutPromtool();
@@ -80,7 +81,7 @@ public sealed partial class AlertRulesTests
 
     private static async Task PromtoolAsync(params string[] arguments)
     {
-        ProcessResult result = await ProcessRunner.RunAsync("promtool", arguments, TimeSpan.FromMinutes(3));
+        ProcessResult result = await ProcessRunner.RunAsync("promtool", arguments, TimeSpan.FromMinutes(30));
         Assert.True(result.ExitCode == 0, result.Output + result.Error);
     }
 

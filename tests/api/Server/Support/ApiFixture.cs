@@ -31,7 +31,7 @@ internal sealed class ApiFixture : IAsyncDisposable
         _folder = folder;
         _cluster = cluster as FakeCluster;
         Address = new Uri(app.Urls.First(url => url.Contains("://127.", StringComparison.Ordinal)));
-        Client = new HttpClient { BaseAddress = Address, Timeout = TimeSpan.FromSeconds(30) };
+        Client = new HttpClient { BaseAddress = Address, Timeout = Eventually.Deadline };
         Client.DefaultRequestHeaders.UserAgent.ParseAdd("test");
     }
 
