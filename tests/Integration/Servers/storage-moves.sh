@@ -35,6 +35,8 @@ services:
       - { name: remote, agent: Filesystem, $timeouts,
           parameters: { device: "10.0.0.3:/srv/export", directory: /srv/remote, fstype: nfs } }
 END
+  # An emulated CPU may take longer to describe the agents than the command waits.
+  await command clusterctl service apply -f files.yaml
   clusterctl service apply -f files.yaml --wait --timeout 240
 }
 
