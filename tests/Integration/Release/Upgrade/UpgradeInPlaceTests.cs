@@ -4,7 +4,9 @@ using Cluster.Tests.DevCluster;
 namespace Cluster.Integration.Tests.Release;
 
 /// <summary>What the package does on each node of a cluster of the latest release, while both lock managers are in use.</summary>
+/// <remarks>Each new lockd must start within the time that a released client waits for it.</remarks>
 [Tier(Tier.Default)]
+[Exclusive]
 public sealed class UpgradeInPlaceTests
 {
     [Fact]
