@@ -16,7 +16,7 @@ internal abstract class DetectionRig(string system, string setting, Cancellation
 
     public abstract Task StartAsync();
 
-    /// <summary>Kills a node (SIGKILL), waits until every survivor was told, brings it back, and waits until all is as before.</summary>
+    /// <summary>Kills a node, waits until every survivor knows, brings it back, and waits until all is as before.</summary>
     /// <returns>Milliseconds from the kill to the event, survivor by survivor.</returns>
     /// <exception cref="TimeoutException">It did not come to pass.</exception>
     public abstract Task<double[]> KillAsync(bool leader);
