@@ -7,7 +7,7 @@ namespace Cluster.Tests.DevCluster;
 
 /// <summary>
 /// The power switch of one node. Off is SIGKILL to its process group and to all <see cref="Processes"/>, and on starts its boot
-/// script anew. The BMC calls the same script, so that what it reports is read off the processes themselves.
+/// script again. The BMC calls the same script, so that what it reports is read off the processes themselves.
 /// </summary>
 public sealed class PowerSwitch(string nodeFolder)
 {

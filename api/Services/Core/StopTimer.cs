@@ -31,7 +31,7 @@ internal sealed class StopTimer(SupervisorMutations mutations)
         _now = now;
     }
 
-    /// <summary>A further try does not start it anew.</summary>
+    /// <summary>A further try does not start it again.</summary>
     public void Start(ResourceSpec resource) =>
         _left ??= TimeSpan.FromMilliseconds(ServiceRules.WithTimeouts(resource, null).StopTimeoutMs ?? 0);
 

@@ -51,7 +51,7 @@ internal static class UnitReview
     }
 
     /// <summary>
-    /// systemd grants its timeout to the main process, and anew to each command before and after it. A short one does not lower
+    /// systemd grants its timeout to the main process, and again to each command before and after it. A short one does not lower
     /// the default, because the job also waits for other units.
     /// </summary>
     private static long? TimeoutOf(SystemdUnit unit, string property, string before, string after)

@@ -5,7 +5,7 @@ namespace Cluster.Membership;
 
 /// <summary>
 /// A decision that the leader puts into its own log, and when it may do so again. Unlike a request, it is never forwarded or
-/// resent: it holds for one tenure only, so the duty decides anew before each repeat.
+/// resent: it holds for one tenure only, so the duty decides again before each repeat.
 /// </summary>
 internal sealed class Proposal(DutyLog log)
 {

@@ -77,7 +77,7 @@ internal sealed class MemberPenalties(ClusterState state, SettingsInForce settin
         new Command { RequiredLevel = FeatureLevels.Tolerance, CutResolve = new() { Losers = { losers } } }, now);
 
     /// <summary>
-    /// To be repeated while the cause lasts: <see cref="FenceGate"/> may hold the fence, and judges it anew each time.
+    /// To be repeated while the cause lasts: <see cref="FenceGate"/> may hold the fence, and judges it again each time.
     /// </summary>
     public void Fence(FenceCause cause, GroupRecord group, GroupMember member, string reason, MonotonicTime now)
     {

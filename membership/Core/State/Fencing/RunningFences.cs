@@ -4,7 +4,7 @@ namespace Cluster.Membership;
 
 /// <summary>
 /// The fences that a service or a lock space wants of a node whose daemon answers (L8). One that the gate holds is
-/// <see cref="FenceOperation.IsDeferred"/>. It is judged anew with each request, so it never begins on old findings.
+/// <see cref="FenceOperation.IsDeferred"/>. It is judged again with each request, so it never begins on old findings.
 /// </summary>
 internal sealed class RunningFences(
     StateContext context, NodeTable nodes, FenceLedger ledger, FenceHolds holds, GroupTable groups, FenceGate gate)

@@ -63,7 +63,7 @@ public sealed class GroupRecord
     /// <summary>The running incarnation that was fenced for it; none once it has worked again (L8).</summary>
     internal Incarnation FencedIncarnation { get; set; }
 
-    /// <summary>A service keeps its empty group until it has worked again or is removed, or it could fence anew (L8).</summary>
+    /// <summary>A service keeps its empty group until it has worked again or is removed, or it could fence again (L8).</summary>
     internal bool MayBeForgotten => Phase == GroupPhase.Empty && (!IsService || FencedIncarnation == Incarnation.None);
 
     /// <summary>It works. That counts only once the fenced incarnation is out of it.</summary>
