@@ -1,0 +1,20 @@
+namespace Cluster.Tests.Support.Matrix;
+
+/// <summary>The exceptions to L7, which no safe design avoids. Each has its reason on the page of guarantees.</summary>
+public enum Excuse
+{
+    /// <summary>No majority of the machines runs.</summary>
+    NoMajority,
+
+    /// <summary>A machine is silent, and its fence device does not answer.</summary>
+    NoEvidence,
+
+    /// <summary>A node in maintenance is silent, and the operator has asked to wait for it.</summary>
+    InMaintenance,
+
+    /// <summary>Each node that could do the work is drained or faulty.</summary>
+    NoPlace,
+
+    /// <summary>Two nodes that are equally fit to go on can't tell whose link is broken.</summary>
+    TwoNodeRace,
+}

@@ -1,0 +1,63 @@
+namespace Cluster.Tests.Support.Matrix;
+
+/// <summary>What was done to one machine, and what its users see. Only the status comes from the product.</summary>
+public sealed record MachineObservation(string Name)
+{
+    /// <summary>It only votes.</summary>
+    public bool IsArbiter { get; init; }
+
+    /// <summary>The fault that struck it, even if that has passed.</summary>
+    public FaultKind Fault { get; init; }
+
+    /// <summary>The fault still has its effect.</summary>
+    public bool FaultLasts { get; init; }
+
+    /// <summary>It has power, whether or not it hangs.</summary>
+    public bool IsOn { get; init; } = true;
+
+    /// <summary>The operator has stopped or silenced it, and has not started it again.</summary>
+    public bool IsStopped { get; init; }
+
+    /// <summary>The operator has stopped its <c>lockd</c>.</summary>
+    public bool IsLockdStopped { get; init; }
+
+    /// <summary>The operator has drained it.</summary>
+    public bool IsDrained { get; init; }
+
+    /// <summary>The operator has put it into maintenance.</summary>
+    public bool IsInMaintenance { get; init; }
+
+    /// <summary>The operator has taken its vote away, or it is new and never got to work.</summary>
+    public bool HasNoVote { get; init; }
+
+    /// <summary>The operator has asked for it to be fenced.</summary>
+    public bool IsFenceRequested { get; init; }
+
+    /// <summary>A fence device has powered it off while it ran.</summary>
+    public bool WasPoweredOff { get; init; }
+
+    /// <summary>A client on it was granted each of a number of unused names.</summary>
+    public bool TakesLocks { get; init; }
+
+    /// <summary>The lock that its client held before the work is neither in that client's use, nor to be had by others.</summary>
+    public bool IsOwnLockStuck { get; init; }
+
+    /// <summary>The service runs on it, and the machine does not hang.</summary>
+    public bool RunsService { get; init; }
+
+    /// <summary>Whether its status says healthy; null if it gives none.</summary>
+    public bool? SaysHealthy { get; init; }
+
+    /// <summary>Its status names what the cluster waits for, and so what an operator can do.</summary>
+    public bool ShowsWayOut { get; init; }
+
+    /// <summary>It takes no part in the cluster, because of the operator or the fault.</summary>
+    public bool IsAbsent => IsStopped || (FaultLasts && Fault is FaultKind.PowerLoss or FaultKind.Blackout or FaultKind.Hang
+        or FaultKind.Cut or FaultKind.OneWayCut or FaultKind.HungDisk or FaultKind.DaemonDeath or FaultKind.DaemonHang);
+
+    /// <summary>The operator expects it to carry locks and services.</summary>
+    public bool IsOnDuty => !IsArbiter && !IsStopped && !IsDrained;
+
+    /// <summary>Nothing is wrong with it that could keep it from working.</summary>
+    public bool IsSound => !FaultLasts || Fault is FaultKind.DeadBmc or FaultKind.ClientPause;
+}

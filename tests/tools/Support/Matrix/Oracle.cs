@@ -1,0 +1,100 @@
+namespace Cluster.Tests.Support.Matrix;
+
+/// <summary>L7 from the user's side. Excuses follow from what was done to the machines, never from what the product says.</summary>
+public static class Oracle
+{
+    /// <summary>How soon after the work and the fault everything must work again, with the default timing.</summary>
+    public static TimeSpan Limit { get; } = TimeSpan.FromSeconds(120);
+
+    /// <summary>Judges one moment. A harness observes until it passes and stays so, or is final, or the limit is over.</summary>
+    public static Judgement Judge(Observation seen)
+    {
+        List<(Breach Kind, string Text)> breaches = [];
+        List<Excuse> excuses = [];
+        IReadOnlyList<MachineObservation> all = seen.Machines;
+        Note(seen.ServiceRanTwice, Breach.ServiceTwice, "the service ran on two machines");
+        Note(seen.FalseAnswer is not null, Breach.FalseAnswer, $"{seen.FalseAnswer}");
+        foreach (MachineObservation machine in all.Where(each => each.WasPoweredOff && !MayLosePower(each)))
+        {
+            Excuse? race = LostRace(seen, machine) ? Excuse.TwoNodeRace : null;
+            Note(true, Breach.WrongPowerOff, $"{machine.Name} was powered off", race);
+        }
+
+        Note(seen.Unanswered is not null, Breach.NoAnswer, $"{seen.Unanswered} has not ended");
+        if (seen.IsShutDown)
+        {
+            return new Judgement(breaches, excuses);
+        }
+
+        // The winner of a race goes on in place of the loser, whichever of them has the broken cable.
+        if (excuses.Contains(Excuse.TwoNodeRace) && all.Any(each => each.FaultLasts))
+        {
+            all = [.. all.Select(each => each with { Fault = FaultKind.Cut, FaultLasts = each.WasPoweredOff })];
+        }
+
+        Excuse? outage = Outage(all, seen.IsTwoNode);
+        Excuse? wait = all.Select(Wait).FirstOrDefault(excuse => excuse is not null);
+        MachineObservation[] workers = [.. all.Where(each => each.IsOnDuty && each.IsSound)];
+        bool hasLockers = workers.Any(each => !each.IsLockdStopped);
+        bool isServed = all.Any(each => each.RunsService);
+        foreach (MachineObservation machine in workers.Where(each => !each.IsLockdStopped))
+        {
+            Note(!machine.TakesLocks, Breach.LocksBlocked, $"{machine.Name} can't take unused names", outage);
+        }
+
+        foreach (MachineObservation machine in all.Where(each => each.IsOwnLockStuck))
+        {
+            Note(hasLockers, Breach.LocksNotFreed, $"the lock of {machine.Name} is stuck", outage ?? Wait(machine));
+        }
+
+        Note(!isServed, Breach.ServiceDown, "the service runs nowhere", outage ?? (workers.Length == 0 ? Excuse.NoPlace : wait));
+
+        MachineObservation[] asked = [.. all.Where(each => !each.IsAbsent && each.SaysHealthy is not null)];
+        bool works = isServed
+            && all.All(each => !(each.IsOwnLockStuck && hasLockers) && (each.TakesLocks || !each.IsOnDuty || each.IsLockdStopped));
+        if (asked.Length > 0)
+        {
+            Note(!works && asked.All(each => each.SaysHealthy == true), Breach.FalselyHealthy, "all nodes say healthy");
+            bool needsOperator = excuses.Any(excuse => excuse != Excuse.TwoNodeRace);
+            Note(needsOperator && !asked.Any(each => each.ShowsWayOut), Breach.NoWayOut, "no status says what to do");
+        }
+
+        return new Judgement(breaches, [.. excuses.Distinct()]);
+
+        void Note(bool isWrong, Breach kind, string text, Excuse? excuse = null)
+        {
+            if (isWrong && excuse is { } rule)
+            {
+                excuses.Add(rule);
+            }
+            else if (isWrong)
+            {
+                breaches.Add((kind, text));
+            }
+        }
+    }
+
+    private static bool MayLosePower(MachineObservation machine) => machine.IsFenceRequested
+        || machine.Fault is not (FaultKind.None or FaultKind.Pause or FaultKind.DeadBmc or FaultKind.ClientPause);
+
+    private static bool LostRace(Observation seen, MachineObservation loser) => seen.IsTwoNode && seen.Machines.Any(winner =>
+        winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut, WasPoweredOff: false }
+        && (loser.IsDrained || !(winner.IsDrained || winner.IsInMaintenance)));
+
+    /// <summary>Why nothing at all has to work. One of two nodes is a majority once the other is known to be stopped.</summary>
+    private static Excuse? Outage(IReadOnlyList<MachineObservation> all, bool isTwoNode)
+    {
+        int present = all.Count(each => !each.HasNoVote && !each.IsAbsent);
+        return isTwoNode && present == 1 ? all.Select(Wait).FirstOrDefault(excuse => excuse is not null)
+            : 2 * present <= all.Count(each => !each.HasNoVote) ? Excuse.NoMajority
+            : null;
+    }
+
+    /// <summary>Why what a machine held may stay blocked.</summary>
+    private static Excuse? Wait(MachineObservation machine) => machine switch
+    {
+        { IsInMaintenance: true } when machine.IsAbsent || !machine.IsSound => Excuse.InMaintenance,
+        { Fault: FaultKind.DeadBmc, FaultLasts: true } when machine.IsAbsent || machine.IsFenceRequested => Excuse.NoEvidence,
+        _ => null,
+    };
+}
