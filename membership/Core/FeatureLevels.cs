@@ -103,6 +103,9 @@ public static class FeatureLevels
     /// <summary>Fences of running nodes are limited too, and can be held (L8). Came with the same release.</summary>
     public const uint Gate = Rollback;
 
+    /// <summary>The rules for leaving, shutting down and fencing allow for a fault during planned work.</summary>
+    public const uint Intent = Rollback;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = Rollback;
 

@@ -74,6 +74,9 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
 
     private NodeDocument? Find(string name) => Members?.FirstOrDefault(member => member.Name == name);
 
+    private bool RunningVotersDecide() =>
+        Members?.Where(member => member.Voting).Sum(member => member.State == NodeState.Up ? member.Votes : -member.Votes) > 0;
+
     private IssuerStep? Follow(RosterEntry entry)
     {
         if (Find(entry.Name) is not { } member || member.Id != entry.Id)
@@ -86,8 +89,8 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
             return member.Labels.ContainsKey(DrainLabel) ? new Drain(entry.Name, On: false) : null;
         }
 
-        // A drained member gives up its vote before its daemon exits, so any number of them can go at once.
-        return member is { State: NodeState.Left, Draining: true, Voting: true }
+        // Drained members give up the votes that the rest would miss before they exit, so any number can go at once.
+        return member is { State: NodeState.Left, Draining: true, Voting: true } && !RunningVotersDecide()
                 ? new Wait($"{entry.Name} has left. It is removed once it has given up its vote.")
             : IsStopped(member) ? new Remove(entry.Name)
             : !member.Draining ? new Drain(entry.Name, On: true)

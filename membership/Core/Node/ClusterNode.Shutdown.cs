@@ -15,6 +15,17 @@ public sealed partial class ClusterNode
     public bool MayStopStranded => _isMember && !IsGuarded && State.Shutdown.NeedsNoFence(Own!);
 
     /// <summary>
+    /// False while this node has left, drained or in two-node mode, and the others have yet to take its vote. They may not be
+    /// able to, so the caller limits its wait.
+    /// </summary>
+    public bool MayEnd => !(_hasLeft && State.Configuration.IsVoter(_options.Self) && IsVoteToBeTaken)
+        || State.Nodes.All(static node => node.State == NodeLifeState.Left);
+
+    private bool IsVoteToBeTaken => _settings.Values.Quorum.TwoNode || (Own is { OffersVote: true }
+        && (!State.Shutdown.MembersHaveQuorum || State.Configuration.IsJoint
+            || OfferedVotes.ToTake(State, State.Configuration, static _ => true).Length > 0));
+
+    /// <summary>
     /// This node has left, and its daemon wants to exit. To be asked again until it may, which is within bounded time.
     /// </summary>
     public VoteStage EndVoting(MonotonicTime now) =>

@@ -223,13 +223,6 @@ public sealed partial class ClusterNode
     private NodeRecord? Own => State.FindNode(_options.Self);
 
     /// <summary>
-    /// False while this node has said farewell for good (it was drained before it left, or is one of two) but still votes: the others would miss its vote. It is to go on running until they have
-    /// taken the vote from it, or for as long as its owner has patience: they may not be able to.
-    /// </summary>
-    public bool MayEnd => !(_hasLeft && (Own is { IsDraining: true } || _settings.Values.Quorum.TwoNode) && State.Configuration.IsVoter(_options.Self))
-        || State.Nodes.All(static node => node.State == NodeLifeState.Left);
-
-    /// <summary>
     /// True once this node's life has ended by its own farewell, and no other has begun. What the others do from then on is none of its business: it may go beyond what this build
     /// understands.
     /// </summary>

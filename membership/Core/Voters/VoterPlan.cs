@@ -47,6 +47,7 @@ internal sealed record VoterPlan(
         Learners()
         ?? Losses()
         ?? Departures()
+        ?? Offers()
         ?? Handover()
         ?? Absences()
         ?? Arrivals()
@@ -91,7 +92,7 @@ internal sealed record VoterPlan(
         return null;
     }
 
-    /// <summary>Voters that were removed from the list, or said farewell: for good, or as one of two, who could do nothing without it.</summary>
+    /// <summary>Voters that were removed, have left in two-node mode, or offer a seat that a learner can take.</summary>
     private ConfigurationChange? Departures()
     {
         foreach (NodeId voter in InForce.Voters)
@@ -103,7 +104,8 @@ internal sealed record VoterPlan(
             }
 
             ConfigurationChange? change = node is null ? Without(ConfigurationStep.Remove(voter), mayShrink: true)
-                : node is { State: NodeLifeState.Left } && (node.IsDraining || Policy.TwoNode) ? Without(ConfigurationStep.Demote(voter), mayShrink: true)
+                : node is { State: NodeLifeState.Left } && (node.OffersVote || Policy.TwoNode)
+                    ? Without(ConfigurationStep.Demote(voter), mayShrink: Policy.TwoNode)
                 : null;
             if (change is not null)
             {
@@ -112,6 +114,19 @@ internal sealed record VoterPlan(
         }
 
         return null;
+    }
+
+    /// <summary>All go in one change where the engine allows it, so that no step depends on a daemon that is exiting.</summary>
+    private ConfigurationChange? Offers()
+    {
+        NodeId[] going = OfferedVotes.ToTake(State, InForce, Answers);
+        if (going.Length == 0)
+        {
+            return null;
+        }
+
+        ConfigurationChange change = new(Array.ConvertAll(CanSwap ? going : going[..1], ConfigurationStep.Demote));
+        return GoesOn(change) ? change : null;
     }
 
     /// <summary>

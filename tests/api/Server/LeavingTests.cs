@@ -48,7 +48,7 @@ public sealed class LeavingTests
         await nodes.AllUpAsync(2);
         for (int at = 2; at > 0; at--)
         {
-            await nodes.UntilAsync(at, "a quorum", now => IsQuorateWith(now, votes: at + 1));
+            await nodes.UntilAsync(at, "a quorum", now => IsQuorateWith(now, votes: 3));
             using HttpResponseMessage drained = await nodes.PostAsync(at, $"/v1/nodes/n{at + 1}/drain", """{"who":"Ada"}""");
             drained.EnsureSuccessStatusCode();
 

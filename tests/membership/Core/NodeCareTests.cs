@@ -214,7 +214,7 @@ public sealed class NodeCareTests
     }
 
     [Fact]
-    public void Who_said_farewell_for_good_runs_on_until_its_vote_is_taken_from_it()
+    public void A_drained_node_that_has_left_runs_on_while_the_others_need_its_vote()
     {
         var driver = new NodeDriver();
         driver.Join(2);
@@ -225,12 +225,18 @@ public sealed class NodeCareTests
         driver.Log.RefusesChanges = "not now";
         driver.Commit(new Command { NodeLeave = new NodeLeave { Node = 1, Incarnation = driver.Node.Incarnation.Value } });
         driver.Run(TimeSpan.FromSeconds(0.3), () => driver.Hear(2, 3));
+        Assert.True(driver.Node.MayEnd);
+
+        ulong second = driver.Node.State.FindNode("n2")!.Incarnation.Value;
+        driver.Commit(new Command { RequiredLevel = 3, NodeConfigure = new() { Node = 2, Draining = true, Who = "ann" } });
+        driver.Commit(new Command { NodeLeave = new NodeLeave { Node = 2, Incarnation = second } });
+        driver.Run(TimeSpan.FromSeconds(0.3), () => driver.Hear(2, 3));
         Assert.False(driver.Node.MayEnd);
 
         driver.Log.RefusesChanges = "";
         driver.Run(TimeSpan.FromSeconds(1.2), () => driver.Hear(2, 3));
 
-        Assert.Equal("voters 2 3, learners 1", driver.Log.Configuration.ToString());
+        Assert.Equal("voters 3, learners 1 2", driver.Log.Configuration.ToString());
         Assert.True(driver.Node.MayEnd);
     }
 

@@ -122,21 +122,34 @@ public sealed class VoterPlanTests
     [Theory]
     [InlineData(1U)]
     [InlineData(3U)]
-    public void Who_said_farewell_is_demoted_where_the_rest_goes_on(uint leaving)
+    public void A_drained_voter_of_three_keeps_its_seat_until_a_learner_takes_it(uint leaving)
     {
         Farewell(leaving);
+        Assert.Null(Next());
 
-        Assert.Equal($"Demote #{leaving}", Take());
+        Joined(4);
+        Assert.Equal($"Demote #{leaving}, Promote #4", Take());
+    }
+
+    [Theory]
+    [InlineData(1U, "Demote #3")]
+    [InlineData(2U, null)]
+    public void A_drained_voter_of_four_goes_if_the_rest_survives_any_failure(uint votes, string? change)
+    {
+        Joined(4, votes: votes);
+        TakeAll();
+        Farewell(3);
+
+        Assert.Equal(change, Take());
     }
 
     [Fact]
     public void One_after_another_may_leave_down_to_the_last()
     {
         Farewell(3);
-        Assert.Equal("Demote #3", Take());
         _silent.Add(3);
         Farewell(2);
-        Assert.Equal("Demote #2", Take());
+        Assert.Equal("Demote #3, Demote #2", Take());
         Farewell(1);
         Assert.Null(Next());
     }

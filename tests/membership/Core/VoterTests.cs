@@ -111,6 +111,23 @@ public sealed class VoterTests
         Assert.Equal(expected == OutcomeCode.Accepted ? NodeLifeState.Left : NodeLifeState.Up, driver.Node(2).State);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Intent, false)]
+    [InlineData(FeatureLevels.Tolerance, true)]
+    public void A_second_drained_node_of_three_may_leave_while_the_first_still_has_its_vote(uint level, bool isRefused)
+    {
+        var driver = new StateDriver();
+        driver.AllJoin();
+        Assert.True(driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = level } }).Accepted);
+        driver.Configure(new NodeConfigure { Node = 3, Draining = true });
+        driver.Leave(3);
+        Assert.True(driver.State.WouldLeaveNoQuorum(driver.Node(2)));
+
+        driver.Configure(new NodeConfigure { Node = 2, Draining = true });
+
+        Assert.Equal(isRefused, driver.State.WouldLeaveNoQuorum(driver.Node(2)));
+    }
+
     [Fact]
     public void Who_is_drained_leaves_its_last_partner_a_majority_and_the_last_one_leaves_nobody()
     {

@@ -48,6 +48,14 @@ public sealed class NodeRecord
     /// <summary>It is drained for a shutdown of the cluster, and its daemon is to stop.</summary>
     internal bool IsShuttingDown { get; set; }
 
+    internal NodeIntent Intent => IsShuttingDown ? NodeIntent.ShutDown
+        : IsDraining ? (IsMaintained ? NodeIntent.SetAside : NodeIntent.Drain)
+        : IsMaintained ? NodeIntent.Maintain
+        : NodeIntent.Serve;
+
+    /// <summary>It has left after a drain, so the cluster may take its vote (<see cref="OfferedVotes"/>).</summary>
+    internal bool OffersVote => State == NodeLifeState.Left && Intent is NodeIntent.Drain or NodeIntent.SetAside;
+
     /// <summary>It has left, and its daemon waits until the members have a majority of their own.</summary>
     internal bool HandsVoteOver { get; set; }
 

@@ -11,9 +11,11 @@ internal sealed class QuorumRules(
     {
         bool Stays(NodeId voter) => VotesWithout(leaving, voter);
         bool givesVoteUp = leaving.IsDraining || settings.Values.Quorum.TwoNode;
+        int offered = voters.VotesWhere(voter => voter == leaving.Id
+            || (context.FeatureLevel >= FeatureLevels.Intent && nodes.Find(voter) is null or { OffersVote: true }));
         return voters.Configuration.IsVoter(leaving.Id)
             && !voters.Configuration.IsDecidedBy(Stays)
-            && !(givesVoteUp && voters.VotesWhere(Stays) > (voters.VotesTotal - voters.VotesOf(leaving.Id)) / 2)
+            && !(givesVoteUp && voters.VotesWhere(Stays) > (voters.VotesTotal - offered) / 2)
             && nodes.All.Any(node => IsThereWithout(leaving, node));
     }
 

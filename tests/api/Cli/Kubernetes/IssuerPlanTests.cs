@@ -79,6 +79,15 @@ public sealed class IssuerPlanTests
     }
 
     [Fact]
+    public void One_of_three_voters_is_removed_although_it_has_kept_its_vote()
+    {
+        NodeDocument left = Member(NodeState.Left) with { Draining = true };
+        NodeDocument other = Member(NodeState.Up) with { Id = 8, Name = "x" };
+
+        Assert.IsType<IssuerStep.Remove>(Step(s_entry, [left, other, other with { Id = 9, Name = "y" }], isSelected: false));
+    }
+
+    [Fact]
     public void An_operators_drains_and_nodes_are_left_alone()
     {
         Assert.Null(Step(s_entry, [Member(NodeState.Up) with { Draining = true }]));

@@ -289,7 +289,8 @@ internal sealed class FleetOperator(World world)
             case NodeLifeState.Left when machine.IsOn:
                 // Who is needed for the majority stays on; for others nobody waits for ever.
                 machine.LeftSince ??= world.Now;
-                if (world.Now - machine.LeftSince > s_patience && !IsNeeded(machine, seen) && !world.Healing)
+                if (world.Now - machine.LeftSince > s_patience && !IsNeeded(machine, seen)
+                    && (!world.Healing || machine.Daemon is { Core.MayEnd: true }))
                 {
                     machine.PowerOff("it has left, and its vote is not taken away");
                 }
