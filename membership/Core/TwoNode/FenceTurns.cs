@@ -16,6 +16,8 @@ namespace Cluster.Membership;
 /// skip E. The other skips it only if it then comes first by d.</para>
 /// <para>5. <em>A flapping peer</em> is fenced without any wait, which its short silences would never outlast. A flapping link
 /// gives both nodes about the same debt, so they take turns by its amount instead of by time.</para>
+/// <para>6. <em>A drained node</em> that is favoured adds 2 d, so that the node with the work comes first. The peer's turn does
+/// not move, since it may not know of the drain yet. The drained node takes no turn by rule 5.</para>
 /// </remarks>
 internal sealed class FenceTurns(MembershipOptions options, SettingsInForce settings, ClusterState state, PeerSilence silence)
 {
@@ -66,7 +68,13 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     }
 
     /// <summary>By how much this node must act later than its peer.</summary>
-    public TimeSpan TurnAgainst(NodeRecord peer) => IsFirst(peer) ? TimeSpan.Zero : Delay;
+    public TimeSpan TurnAgainst(NodeRecord peer) => IsFirst(peer) && !Yields(peer) ? TimeSpan.Zero : Delay;
+
+    /// <summary>Rule 6: whether a node lets its peer go first, whichever is favoured.</summary>
+    public static bool Yields(NodeRecord node, NodeRecord peer, ClusterState state) =>
+        node.Intent == NodeIntent.Drain
+        && peer is { Intent: NodeIntent.Serve, State: NodeLifeState.Up }
+        && state.OpenOperation(peer.Id, peer.Incarnation) is null;
 
     public TimeSpan WaitFor(NodeRecord peer)
     {
@@ -92,9 +100,12 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     private bool IsFirst(NodeRecord peer) =>
         state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
 
+    private bool Yields(NodeRecord peer) => state.FindNode(options.Self) is { } own && Yields(own, peer, state);
+
     private TimeSpan WaitFor(NodeRecord peer, bool isFirst)
     {
-        TimeSpan turn = isFirst ? TimeSpan.Zero : Delay;
+        bool yields = Yields(peer);
+        TimeSpan turn = !isFirst ? Delay : yields ? 2 * Delay : TimeSpan.Zero;
         TimeSpan last = _doubt is { } doubt ? RoundUp(doubt.Longest + (2 * Delay)) : _applied + (2 * Delay);
         AllowanceKind allowance = SilenceAllowance.Of(peer, state, settings.Timing.Tolerance).Kind;
         bool isWanted = allowance == AllowanceKind.Fence;
@@ -115,7 +126,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
             isFlapping = false;
         }
 
-        if (isFlapping)
+        if (isFlapping && !yields)
         {
             bool hasTurn = silence.Debt - SilenceDebt.Max - (isFirst ? 0 : FlappingRound / 2) is >= 0 and < FlappingTurn;
             return hasTurn ? TimeSpan.Zero : isFirst ? last : _applied + turn;

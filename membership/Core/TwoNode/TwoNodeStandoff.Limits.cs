@@ -41,6 +41,11 @@ internal sealed partial class TwoNodeStandoff
             return $"operation {operation!.Id.Value} is held back: {operation.HoldDetail}";
         }
 
+        if (GivesWay(peer))
+        {
+            return "this node is in maintenance, so it does not fence a peer that may be running";
+        }
+
         KubeletVerdict answer = inquiry.PeerSign is null ? kubelet.VerdictOn(peer) : KubeletVerdict.None;
         GateObservations seen = new()
         {
@@ -56,6 +61,13 @@ internal sealed partial class TwoNodeStandoff
             var verdict => verdict.Detail,
         };
     }
+
+    /// <summary>The peer spares a node in maintenance, which would therefore win every race.</summary>
+    private bool GivesWay(NodeRecord peer) =>
+        state.FindNode(options.Self) is { IsMaintained: true }
+        && peer.State == NodeLifeState.Up
+        && inquiry.PeerSign is null
+        && state.OpenOperation(peer.Id, peer.Incarnation) is null;
 
     /// <summary>Whether what was noted may be done now that it is on disk. A human's word is no agent, so nothing holds it back but the peer itself.</summary>
     private bool MayStillAct(MonotonicTime now, Incarnation ownLife) =>

@@ -15,7 +15,7 @@ internal sealed partial class TwoNodeStandoff
             return null;
         }
 
-        bool isSpared = peer.IsMaintained || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
+        bool isSpared = peer.IsMaintained || GivesWay(peer) || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
         TimeSpan? allowed = !isSpared && MayAct(peer.Id, ownLife) ? Patience(peer) - silence.Since : null;
         return new SilentPeer(peer.Id, now - silence.Since, allowed);
     }

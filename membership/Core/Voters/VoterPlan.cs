@@ -51,6 +51,7 @@ internal sealed record VoterPlan(
         ?? Handover()
         ?? Absences()
         ?? Arrivals()
+        ?? SetAside()
         ?? Excess()
         ?? Weights()
         ?? Spread();
@@ -207,6 +208,27 @@ internal sealed record VoterPlan(
 
         ConfigurationChange change = new(Promotion(candidate));
         return GoesOn(change) ? change : null;
+    }
+
+    /// <summary>
+    /// One of two nodes that is set aside must not be fenced, so its silence would stop the other for as long as it votes. It
+    /// could not take over the other's work either.
+    /// </summary>
+    private ConfigurationChange? SetAside()
+    {
+        foreach (NodeId voter in InForce.Voters)
+        {
+            if (Policy.TwoNode
+                && State.OpenOperations.Count == 0
+                && State.FindNode(voter) is { State: NodeLifeState.Up, Intent: NodeIntent.SetAside }
+                && State.FindNode(InForce.PartnerOf(voter)) is { Intent: NodeIntent.Serve, IsArbiter: false } partner
+                && State.Shutdown.Stays(partner.Id))
+            {
+                return Without(ConfigurationStep.Demote(voter), mayShrink: true);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>More vote than are wanted: of those that are no arbiters, one that is not up goes first, then who came late. The leader keeps its seat.</summary>

@@ -61,8 +61,9 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
         }
 
         FencePlanStep[] steps = [.. levels.Select((level, at) => Step(target, level, other, AttemptAction.SwitchOff, mayDelay: at == 0))];
-        bool isFirst = FirstTurn.IsOf(other, target, settings.Quorum);
-        TimeSpan turn = isFirst ? TimeSpan.Zero : settings.Quorum.TwoNodeDelay;
+        bool isFavoured = FirstTurn.IsOf(other, target, settings.Quorum);
+        bool isFirst = isFavoured ? !FenceTurns.Yields(other, target, state) : FenceTurns.Yields(target, other, state);
+        TimeSpan turn = (!isFavoured ? 1 : isFirst ? 0 : 2) * settings.Quorum.TwoNodeDelay;
         TimeSpan silence = FenceTurns.Tolerated(settings.Timing);
         return new StandoffPlan(other, isFirst, silence, turn, steps, WorstCase(silence + turn, steps));
     }

@@ -1,0 +1,64 @@
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership.Tests;
+
+/// <summary>The link between two nodes fails during planned work. Node 1 is favoured.</summary>
+public sealed class TwoNodeIntentTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_node_in_maintenance_does_not_fence_its_peer(int node)
+    {
+        FencingRig rig = CutAfter(new() { Node = (uint)node, Maintenance = true }, seconds: 1);
+
+        Assert.Empty(rig.Orders);
+        Assert.Contains("this node is in maintenance", rig[node].Node.StandoffState(rig.Cluster.Now), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_peer_of_a_node_that_is_set_aside_keeps_its_lease_and_the_vote_returns_afterwards(int node)
+    {
+        FencingRig rig = CutAfter(new() { Node = (uint)node, Maintenance = true, Draining = true }, seconds: 3);
+        Assert.True(rig[3 - node].Node.LeaseDeadline > rig.Cluster.Now);
+
+        rig.Submit(new Command { NodeConfigure = new() { Node = (uint)node, Draining = false, Who = "ann" } });
+        rig.Run(10);
+
+        Assert.True(rig[3 - node].Node.State.Configuration.IsVoter(rig[node].Id));
+        Assert.Empty(rig.Orders);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_drained_node_has_the_last_turn(int node)
+    {
+        FencingRig rig = CutAfter(new() { Node = (uint)node, Draining = true }, seconds: 1);
+
+        Assert.Equal(4.0, rig.FirstOrderOf(node) - rig.FirstOrderOf(3 - node), 0.3);
+    }
+
+    [Fact]
+    public void The_turns_stay_apart_wherever_the_link_fails_in_a_drain()
+    {
+        for (int steps = 0; steps < 8; steps++)
+        {
+            FencingRig rig = CutAfter(new() { Node = 1, Draining = true }, 0.01 * steps);
+
+            Assert.Equal(4.0, Math.Abs(rig.FirstOrderOf(1) - rig.FirstOrderOf(2)), 0.3);
+        }
+    }
+
+    private static FencingRig CutAfter(NodeConfigure change, double seconds)
+    {
+        var rig = new FencingRig();
+        change.Who = "ann";
+        rig.Submit(new Command { NodeConfigure = change });
+        rig.Run(seconds);
+        rig.Disturb(rig[(int)change.Node], 30, cuts: true);
+        return rig;
+    }
+}
