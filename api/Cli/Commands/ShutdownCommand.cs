@@ -46,8 +46,7 @@ internal sealed class ShutdownCommand(CommonOptions common, CliConsole console)
             string outcome = "The cluster is shutting down.";
             if (!result.GetValue(noWait))
             {
-                await WaitAsync(api, begun.Nodes, limit, cancellation).ConfigureAwait(false);
-                outcome = "The cluster has shut down. To start it, boot the machines or start their services, in any order.";
+                outcome = Outcome(await WaitAsync(api, begun.Nodes, limit, cancellation).ConfigureAwait(false));
             }
 
             await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : outcome).ConfigureAwait(false);
@@ -59,7 +58,14 @@ internal sealed class ShutdownCommand(CommonOptions common, CliConsole console)
     private static async Task<ClusterDocument> ReadAsync(ApiClient api, CancellationToken cancellation) =>
         (await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false)).Document;
 
-    private static async Task WaitAsync(
+    private static string Outcome(ClusterDocument last) => Words.Lines(
+    [
+        "The cluster has shut down. To start it, boot the machines or start their services, in any order.",
+        .. last.Nodes.Where(node => node.State is NodeState.Down or NodeState.Fenced)
+            .Select(node => $"{node.Name} had failed. If it boots, its daemon waits for the other nodes."),
+    ]);
+
+    private static async Task<ClusterDocument> WaitAsync(
         ApiClient api, IReadOnlyList<string> nodes, TimeSpan timeout, CancellationToken cancellation)
     {
         long start = Stopwatch.GetTimestamp();
@@ -78,11 +84,15 @@ internal sealed class ShutdownCommand(CommonOptions common, CliConsole console)
                     + "Run 'clusterctl status' there, or read the log.");
             }
 
+            // A node may have joined since the order.
             NodeDocument[] remaining =
-                [.. now.Nodes.Where(node => node.State is not (NodeState.Left or NodeState.Fenced) && nodes.Contains(node.Name))];
+            [
+                .. now.Nodes.Where(node =>
+                    node.State == NodeState.Up || (node.State == NodeState.Down && nodes.Contains(node.Name))),
+            ];
             if (remaining.Length == 0)
             {
-                return;
+                return now;
             }
 
             if (Stopwatch.GetElapsedTime(start) > timeout)

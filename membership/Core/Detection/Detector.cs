@@ -17,7 +17,8 @@ internal sealed class Detector(
     Contacts contacts,
     LeaseGrantor grantor,
     FormerLeases former,
-    Allowances allowances) : IDuty
+    Allowances allowances,
+    ShutdownOrder shutdown) : IDuty
 {
     private const int LooksPerHeartbeat = 10;
 
@@ -297,7 +298,7 @@ internal sealed class Detector(
                 Incarnation = node.Incarnation.Value,
                 Reason = reason,
                 SilentMs = (long)Unheard(node, now).TotalMilliseconds,
-                FenceKind = settings.Fencing.OnDown,
+                FenceKind = shutdown.FenceKindFor(node),
                 LeaseExpiredMs = settings.Timing.Tolerance > TimeSpan.Zero && state.FeatureLevel >= FeatureLevels.Tolerance
                     ? (uint)Math.Min((now - leaseOver).TotalMilliseconds, uint.MaxValue)
                     : 0,

@@ -101,8 +101,9 @@ public sealed partial class ClusterNode
         _kubelets = new KubeletWatch(_settings, State, Effects.KubeletProbes);
         _peerKubelet = new KubeletWatch(_settings, State, Effects.KubeletProbes);
         Allowances allowances = new(options, _settings, State, _dutyLog, _contacts, _assembly, _kubelets, now);
+        ShutdownOrder shutdown = new(_settings, State);
         _detector = new Detector(
-            options.Self, options, _settings, State, _dutyLog, _contacts, _grantor, _formerLeases, allowances);
+            options.Self, options, _settings, State, _dutyLog, _contacts, _grantor, _formerLeases, allowances, shutdown);
         _catchUps = new CatchUpWatch(_settings, State, _dutyLog, _contacts);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
@@ -115,7 +116,7 @@ public sealed partial class ClusterNode
         PeerSilence silence = new(options.Self, _settings, State, _dutyLog, _contacts);
         _standoff = new TwoNodeStandoff(
             options, _settings, State, _dutyLog, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels,
-            silence, new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet);
+            silence, new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet, shutdown);
         QuorumGuard guard = new(_dutyLog, _settings, State);
         _supervisor = new FenceSupervisor(
             options.Self, options, _settings, State, _dutyLog, _grantor, _assembly, _standoff, planner, guard, _kubelets,
@@ -132,7 +133,7 @@ public sealed partial class ClusterNode
         _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations, _rules);
         HandoverSteward handovers = new(options.Self, _settings, State, _dutyLog, _contacts, _grantor);
         _joiner = new Joiner(options, State, _dutyLog, Effects);
-        _lastVote = new LastVote(options, _settings, State, IsGuarded);
+        _lastVote = new LastVote(options, _settings, State, shutdown, IsGuarded);
         _resumer = new Resumer(options, State, _dutyLog, now, _joiner);
         _restart = new RestartAnnouncer(options.Self, _settings, State, _dutyLog, _holder);
         _guard = new GuardTeller(options, State);
@@ -161,6 +162,7 @@ public sealed partial class ClusterNode
             _restart,
             _stop,
             _orders,
+            shutdown,
             _standoff,
             _inquiry,
             new CopyWatch(_settings, State, _dutyLog, _contacts, _grantor),

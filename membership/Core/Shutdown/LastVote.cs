@@ -7,7 +7,8 @@ namespace Cluster.Membership;
 /// Keeps a node that has left voting until the remaining members have left too, or have a majority of their own.
 /// See docs/decisions/0017-the-last-nodes-keep-their-quorum.md.
 /// </summary>
-internal sealed class LastVote(MembershipOptions options, SettingsInForce settings, ClusterState state, bool isGuarded) : IDuty
+internal sealed class LastVote(
+    MembershipOptions options, SettingsInForce settings, ClusterState state, ShutdownOrder order, bool isGuarded) : IDuty
 {
     /// <summary>A battery may be running out, or a script may wait for this machine before it stops the next.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(20);
@@ -23,14 +24,12 @@ internal sealed class LastVote(MembershipOptions options, SettingsInForce settin
     private MonotonicTime? _since;
     private MonotonicTime _neededAt;
     private MonotonicTime _quorumAt;
-    private bool _isOrdered;
     private bool _hasHandedOver;
     private ulong _request;
 
     public void Tick(IDutyHost host, MonotonicTime now)
     {
         NodeRecord? own = host.Member;
-        _isOrdered = own?.IsShuttingDown ?? _isOrdered;
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.StayStranded))
         {
             return;
@@ -55,7 +54,7 @@ internal sealed class LastVote(MembershipOptions options, SettingsInForce settin
         }
 
         _quorumAt = knowsOfQuorum ? now : _quorumAt;
-        MonotonicTime waitEnd = since + (_isOrdered ? s_orderedWait : s_wait);
+        MonotonicTime waitEnd = since + (order.IsReceived ? s_orderedWait : s_wait);
         bool isLast = !state.Shutdown.MembersHaveQuorum && state.Nodes.Any(node => node != own);
         bool isNeeded = isLast && (_hasHandedOver || state.Configuration.IsVoter(own.Id)) && state.Nodes.Any(NeedsQuorum);
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.ExitWithVote))
@@ -63,13 +62,12 @@ internal sealed class LastVote(MembershipOptions options, SettingsInForce settin
             isNeeded = false;
         }
 
-        bool awaitsOthers = _isOrdered && now < waitEnd
-            && state.Nodes.Any(static node => node is { State: NodeLifeState.Up, IsShuttingDown: true });
+        bool awaitsOthers = now < waitEnd && order.AwaitsOthers;
         if (!isNeeded && !awaitsOthers)
         {
             // The quorum ends with this process, and a node that has not seen its own leave can't disarm its watchdog.
             TimeSpan settling = (isLast || _hasHandedOver ? settings.Timing.ElectionTimeoutMax : TimeSpan.Zero)
-                + (_isOrdered ? s_orderedSettling : TimeSpan.Zero);
+                + (order.IsReceived ? s_orderedSettling : TimeSpan.Zero);
             return now < _neededAt + settling ? VoteStage.Settling : _hasHandedOver ? VoteStage.HandedOver : VoteStage.Spared;
         }
 

@@ -10,6 +10,13 @@ namespace Cluster.Membership;
 internal sealed class ShutdownRules(
     StateContext context, NodeTable nodes, VoterTable voters, FenceLedger ledger, GroupTable groups)
 {
+    /// <summary>The requester with which <see cref="ShutdownOrder"/> repeats an order.</summary>
+    public const string Repeater = "the shutdown in progress";
+
+    /// <summary>Whether members that are not to stop have a majority: the cluster has started again.</summary>
+    public bool IsOver => voters.Configuration.IsDecidedBy(
+        voter => nodes.Find(voter) is { State: NodeLifeState.Up, Intent: not NodeIntent.ShutDown });
+
     /// <summary>Whether the members have a majority without the nodes that have left.</summary>
     public bool MembersHaveQuorum => voters.Configuration.IsDecidedBy(Stays);
 
@@ -42,7 +49,13 @@ internal sealed class ShutdownRules(
             return context.Refused(OutcomeCode.Malformed, "the cluster can't shut down: give the requester's name");
         }
 
-        if (nodes.All.Select(ObstacleOf).FirstOrDefault(each => each is not null) is { } obstacle)
+        bool isRepeated = shutdown.Who == Repeater && context.FeatureLevel >= FeatureLevels.Intent;
+        if (isRepeated && IsOver)
+        {
+            return context.Refused(OutcomeCode.Stale, "the cluster has started again since its shutdown");
+        }
+
+        if (!isRepeated && nodes.All.Select(ObstacleOf).FirstOrDefault(each => each is not null) is { } obstacle)
         {
             return context.Refused(OutcomeCode.WrongState, $"the cluster can't shut down: {obstacle}");
         }

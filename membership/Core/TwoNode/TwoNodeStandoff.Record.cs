@@ -70,7 +70,7 @@ internal sealed partial class TwoNodeStandoff
                     ? $"silent, and switched off by {state.FindNode(options.Self)?.Name}, which continues alone"
                     : $"silent, and confirmed stopped by {_word.Who}; {state.FindNode(options.Self)?.Name} continues alone",
                 SilentMs = (long)(now - _heard.GetValueOrDefault(_peer, _durableAt)).TotalMilliseconds,
-                FenceKind = settings.Fencing.OnDown,
+                FenceKind = shutdown.FenceKindFor(node),
             };
         }
         else if (_word is { } word)

@@ -36,7 +36,8 @@ internal sealed partial class TwoNodeStandoff(
     PeerSilence silence,
     FenceTurns turns,
     PowerInquiry inquiry,
-    KubeletWatch kubelet) : IDuty
+    KubeletWatch kubelet,
+    ShutdownOrder shutdown) : IDuty
 {
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private Phase _phase;

@@ -89,6 +89,56 @@ public sealed class ShutdownTests
         Assert.False(_driver.Node(2).HandsVoteOver);
     }
 
+    [Fact]
+    public void A_repeated_order_stops_a_latecomer_but_not_a_majority_that_has_started_again()
+    {
+        Command repeated = new() { ClusterShutdown = new() { Who = ShutdownRules.Repeater } };
+        Order();
+        Leave(1);
+        Leave(2);
+        Rejoin(1);
+        Assert.True(_driver.Apply(repeated.Clone()).Accepted);
+        Assert.True(_driver.Node(1).IsShuttingDown);
+
+        Leave(3);
+        Rejoin(2);
+        Rejoin(3);
+
+        Assert.Equal(OutcomeCode.Stale, _driver.Apply(repeated).Code);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_daemon_that_received_the_order_passes_it_to_a_node_that_joins(bool hasLeft)
+    {
+        var rig = new FencingRig(3);
+        rig.Submit(new Command { ClusterShutdown = new() { Who = "ann" } });
+        rig.Run(1);
+        for (int node = hasLeft ? 1 : 3; node <= 3; node++)
+        {
+            rig.Submit(new Command { NodeLeave = new() { Node = (uint)node, Incarnation = rig[node].Node.Incarnation.Value } });
+        }
+
+        rig.Run(1);
+        rig.Submit(new Command { NodeJoin = new() { Node = 3, Name = "n3", Nonce = 999, FeatureLevel = FeatureLevels.Intent } });
+        rig.Run(0.3);
+
+        Assert.True(rig[1].Node.State.FindNode("n3") is { State: NodeLifeState.Up, IsShuttingDown: true, Nonce: 999 });
+    }
+
+    [Fact]
+    public void A_node_that_hangs_during_a_shutdown_is_not_powered_on_again()
+    {
+        var rig = new FencingRig(3);
+        rig.Submit(new Command { ClusterShutdown = new() { Who = "ann" } });
+        rig.Run(1);
+
+        rig.Disturb(rig[3], 20);
+
+        Assert.Equal(FenceKind.Off, Assert.Single(rig[1].Node.State.OpenOperations).Kind);
+    }
+
     private CommandOutcome Order() => _driver.Apply(new Command { ClusterShutdown = new() { Who = "ann" } });
 
     private void Leave(uint node)
