@@ -81,6 +81,21 @@ public sealed class VoterTests
     }
 
     [Fact]
+    public void Two_suspect_voters_of_three_can_be_fenced_one_at_a_time()
+    {
+        var driver = new StateDriver();
+        driver.AllJoinAtNewestLevel();
+        for (uint node = 1; node <= 2; node++)
+        {
+            driver.Apply(new Command { NodeSuspect = new() { Node = node, Incarnation = driver.Life(node) } });
+        }
+
+        Assert.Equal(OutcomeCode.WouldLoseQuorum, driver.Fence(3).Code);
+        Assert.True(driver.Fence(1).Accepted);
+        Assert.Equal(OutcomeCode.WouldLoseQuorum, driver.Fence(2).Code);
+    }
+
+    [Fact]
     public void Of_three_voters_one_can_leave_and_no_second_one_while_the_first_is_away()
     {
         var driver = new StateDriver().AtMembershipLevel();

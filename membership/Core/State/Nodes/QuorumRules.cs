@@ -32,7 +32,7 @@ internal sealed class QuorumRules(
 
         return voters.Configuration.IsVoter(target.Id)
             && !IsOneOfTwo(target)
-            && !voters.Configuration.IsDecidedBy(voter => VotesWithout(target, voter));
+            && !voters.Configuration.IsDecidedBy(voter => VotesWithout(target, voter) || IsFellowSuspect(target, voter));
     }
 
     public bool IsThereWithout(NodeRecord gone, NodeRecord node) =>
@@ -41,6 +41,16 @@ internal sealed class QuorumRules(
     /// <summary>A suspect node may be dead, so its vote is not counted on.</summary>
     private bool VotesWithout(NodeRecord gone, NodeId voter) =>
         nodes.Find(voter) is { IsSuspect: false } node && IsThereWithout(gone, node);
+
+    /// <summary>
+    /// After a cold start, suspect nodes may vote but be unable to join until they are fenced, so each would keep the others from
+    /// that. <see cref="QuorumGuard"/> still keeps the leader from switching off a vote that it needs.
+    /// </summary>
+    private bool IsFellowSuspect(NodeRecord target, NodeId voter) =>
+        context.FeatureLevel >= FeatureLevels.Intent
+        && target.IsSuspect
+        && nodes.Find(voter) is { IsSuspect: true } node
+        && IsThereWithout(target, node);
 
     /// <summary>
     /// In two-node mode the other one goes on alone. Its daemon is there, or this could not have been committed, even if its
