@@ -37,7 +37,9 @@ public class DrainTests
 
         // Its programs are started again unless they end with 0.
         await Eventually.Holds(() => !leaves.Power.IsOn, "lockd and clusterd to end for good");
-        await cluster.UntilAsync("n3 has left", [stays], seen => seen.Nodes[2].State == NodeState.Left && seen.Healthy);
+        await cluster.UntilAsync("n3 has left", [stays], seen => seen.Nodes[2] is { State: NodeState.Left, Voting: true });
+        await RunningCluster.CtlAsync(stays, "nodes", "remove", "n3", "--yes", "--who", "Ada");
+        await cluster.UntilAsync("n3 is removed", [stays], seen => seen.Quorum.Voters.Count == 2 && seen.Healthy);
         Assert.DoesNotContain(
             await cluster.EventsAsync(stays), line => line.Contains("node-down", StringComparison.Ordinal) || line.Contains("fence-opened", StringComparison.Ordinal));
         Assert.Equal(["on"], leaves.Power.Done);

@@ -290,7 +290,7 @@ internal sealed class FleetOperator(World world)
                 // Who is needed for the majority stays on; for others nobody waits for ever.
                 machine.LeftSince ??= world.Now;
                 if (world.Now - machine.LeftSince > s_patience && !IsNeeded(machine, seen)
-                    && (!world.Healing || machine.Daemon is { Core.MayEnd: true }))
+                    && (!world.Healing || machine.Daemon is not { Core.MayEnd: false }))
                 {
                     machine.PowerOff("it has left, and its vote is not taken away");
                 }
