@@ -22,7 +22,7 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
     /// <summary>The fingerprint of the <see cref="LinkKey"/> that the dialer has proven to hold; null without one.</summary>
     public string? Key { get; private set; }
 
-    /// <summary>Whether the connection ended before its first byte.</summary>
+    /// <summary>Whether the connection ended before its first byte, or was a probe that needs no answer.</summary>
     public bool IsPortCheck { get; private set; }
 
     /// <summary>Reads up to the hello that frames are to follow, and leaves that one unanswered.</summary>
@@ -67,10 +67,11 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
 
     private async ValueTask WaitForFirstByteAsync(CancellationToken deadline)
     {
+        byte[] start = new byte[LinkProbe.StartBytes];
         int count;
         try
         {
-            count = await _link.PeekAsync(new byte[1], deadline).ConfigureAwait(false);
+            count = await _link.PeekAsync(start, deadline).ConfigureAwait(false);
         }
         catch (Exception e) when (e.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset })
         {
@@ -78,7 +79,7 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
             count = 0;
         }
 
-        if (count == 0)
+        if (count == 0 || (options.Key is null && LinkProbe.IsStart(start.AsSpan(0, count))))
         {
             IsPortCheck = true;
             throw new IOException(RefusalReasons.NothingSent);

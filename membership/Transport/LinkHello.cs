@@ -44,6 +44,12 @@ internal sealed record LinkHello(LinkIdentity Sender, uint Receiver, LinkPriorit
     {
         connection.Buffer(Encode());
         await connection.FlushAsync(deadline).ConfigureAwait(false);
+        return await ReadAnswerAsync(connection, deadline).ConfigureAwait(false);
+    }
+
+    /// <summary>The second half of <see cref="SendAsync"/>.</summary>
+    public static async Task<ulong> ReadAnswerAsync(FrameConnection connection, CancellationToken deadline)
+    {
         ReadOnlyMemory<byte>? frame = await connection.ReadAsync(deadline).ConfigureAwait(false);
         LinkAnswer answer = (frame is { } bytes ? LinkAnswer.TryDecode(bytes.Span) : null)
             ?? throw new FrameException("the other end did not answer with this protocol's handshake");

@@ -7,6 +7,7 @@ namespace Cluster.Transport;
 /// <summary>Socket settings common to both ends.</summary>
 internal static class LinkSocket
 {
+    private const int TcpMaxSegment = 2;
     private const int TcpInfo = 11;
     private const int TcpInfoBytes = 148;
     private const int RetransmitsOffset = 2;
@@ -109,6 +110,16 @@ internal static class LinkSocket
         bool hasData = TryReadInfo(socket, info)
             && (MemoryMarshal.Read<uint>(info[UnackedOffset..]) | MemoryMarshal.Read<uint>(info[NotSentOffset..])) != 0;
         return (hasData, hasData && Math.Max(info[RetransmitsOffset], info[ProbesOffset]) >= 2);
+    }
+
+    /// <summary>The payload of a full packet on a connection (TCP_MAXSEG, tcp(7)); 0 if that is not known.</summary>
+    public static int SegmentBytes(Socket socket)
+    {
+        Span<byte> value = stackalloc byte[sizeof(int)];
+        bool isKnown = OperatingSystem.IsLinux()
+            && socket.ProtocolType == ProtocolType.Tcp
+            && socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpMaxSegment, value) == value.Length;
+        return isKnown ? MemoryMarshal.Read<int>(value) : 0;
     }
 
     /// <summary>Has the kernels test an idle connection every second, which wakes neither process.</summary>

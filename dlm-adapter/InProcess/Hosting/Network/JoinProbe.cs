@@ -66,7 +66,7 @@ internal sealed record JoinProbe(LinkAddress Joiner, ulong Session)
         }
         catch (OperationCanceledException)
         {
-            return $"no answer within {s_timeout.TotalSeconds:0} s";
+            return $"no answer within {s_timeout.TotalSeconds:0} s to a packet of full size (firewall, MTU)";
         }
         catch (IOException e)
         {

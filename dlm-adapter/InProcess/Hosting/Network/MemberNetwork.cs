@@ -31,8 +31,6 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <summary>The most connections that are not admitted yet, or two for each peer; each takes about 200 KB.</summary>
     public const int MaxPendingHellos = 64;
 
-    private const ushort ProtocolVersion = 1;
-
     // Far longer than a heartbeat's interval: a link that the core watches stays open, as do all in a small lock space.
     private static readonly TimeSpan s_idleAfter = TimeSpan.FromSeconds(60);
 
@@ -66,10 +64,10 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
         {
             Identity = new LinkIdentity
             {
-                ClusterId = "lock-members",
+                ClusterId = LinkProbe.LockManagers,
                 Node = self.Value,
                 Session = BinaryPrimitives.ReadUInt64LittleEndian(session),
-                ProtocolVersion = ProtocolVersion,
+                ProtocolVersion = LinkProbe.LockManagersVersion,
             },
 
             // The cores send again what was not acknowledged: what waits longest is worth most.
