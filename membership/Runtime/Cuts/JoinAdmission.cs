@@ -11,9 +11,27 @@ namespace Cluster.Runtime.Cuts;
 /// <summary>Keeps a joiner out of a group that it would stall: a member objects to it, or a cut separates it from one.</summary>
 internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector inspector, PortProber prober)
 {
+    // How the admission question of a lock manager begins.
+    private const string ReachQuestion = "reach ";
+
+    // All members of a small lock space, and a sample of a large one.
+    private const int MaxProbedMembers = 32;
+
     // For the probes to notice a cut that has just ended. It is shorter than the time for which lockd lets a client wait.
     private static readonly TimeSpan s_probeWait = TimeSpan.FromSeconds(2.5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    // Far longer than a service manager takes to start a refused lockd again.
+    private static readonly TimeSpan s_refusalShown = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<string, (string Objection, MonotonicTime Until)> _refusals = new();
+
+    /// <summary>The groups whose members have lately failed to reach a joiner on this node, each with an objection.</summary>
+    public IReadOnlyList<(string Group, string Objection)> Refusals =>
+    [
+        .. _refusals.Where(each => BootTime.Now < each.Value.Until).OrderBy(each => each.Key, StringComparer.Ordinal)
+            .Select(each => (each.Key, each.Value.Objection)),
+    ];
 
     /// <returns>A member's objection; null if there is none. A cut is recorded by then, and refuses the join.</returns>
     public async Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation)
@@ -38,31 +56,49 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
         ConcurrentQueue<GroupMember> silent = [];
         string? objection =
             await inspector.FindObjectionAsync(members, join.Admission, silent.Enqueue, cancellation).ConfigureAwait(false);
+        bool isLockManager = join.Admission.StartsWith(ReachQuestion, StringComparison.Ordinal);
+        Remember(join.Group, isLockManager ? objection : null);
         if (objection is null && runtime.Status.FeatureLevel >= FeatureLevels.Tolerance)
         {
-            await Task.WhenAll(silent
+            await Task.WhenAll(silent.Union(members.Take(isLockManager ? MaxProbedMembers : 0))
                 .Where(member => member.Node != self && member.KeyFingerprint.Length > 0)
-                .Select(member => AwaitPathAsync(join.Group, member, cancellation))).ConfigureAwait(false);
+                .Select(member => AwaitPathAsync(join, member, !silent.Contains(member), cancellation))).ConfigureAwait(false);
         }
 
         return objection;
     }
 
     /// <summary>Null if the member is gone, or the cluster is dealing with its node's silence.</summary>
-    private static CutProbe? ProbeOf(ClusterState state, string group, GroupMember member) =>
+    private static CutProbe? ProbeOf(ClusterState state, string group, GroupMember member, bool listens) =>
         state.FindGroup(group)?.Members.Any(each => each.Member.Id == member.Id) == true
         && state.FindNode(member.Node) is { IsSuspect: false } node
-            ? new CutProbe(node.Id, member.Endpoint, node.Addresses, MustAccept: false)
+            ? new CutProbe(node.Id, member.Endpoint, node.Addresses, MustAccept: listens)
             : null;
 
-    /// <summary>A member that did not answer may be hung, or behind a cut. The joiner waits a short cut out (L5).</summary>
-    private async Task AwaitPathAsync(string group, GroupMember member, CancellationToken cancellation)
+    private void Remember(string group, string? objection)
+    {
+        foreach (var outdated in _refusals.Where(each => each.Key == group || BootTime.Now >= each.Value.Until))
+        {
+            _refusals.TryRemove(outdated);
+        }
+
+        if (objection is not null)
+        {
+            _refusals[group] = (objection, BootTime.Now + s_refusalShown);
+        }
+    }
+
+    /// <summary>
+    /// Tests the direction that the members' probes do not. The joiner waits a short cut out (L5). While a member answers its
+    /// daemon it listens, so a refused connection comes from a firewall.
+    /// </summary>
+    private async Task AwaitPathAsync(JoinGroup join, GroupMember member, bool listens, CancellationToken cancellation)
     {
         MonotonicTime deadline = await runtime.ReadAsync(
             static (node, now) => now + node.Settings.Timing.Tolerance + node.Settings.Timing.LeaseBound,
             cancellation).ConfigureAwait(false);
-        while (await runtime.ReadAsync((node, _) => ProbeOf(node.State, group, member), cancellation).ConfigureAwait(false)
-            is { } probe && !await prober.PassesAsync(probe).ConfigureAwait(false))
+        while (await runtime.ReadAsync((node, _) => ProbeOf(node.State, join.Group, member, listens), cancellation)
+            .ConfigureAwait(false) is { } probe && !await prober.PassesAsync(probe).ConfigureAwait(false))
         {
             // Without a lease it is this node that is cut off, and the join waits for quorum.
             if (BootTime.Now > deadline && BootTime.Now < runtime.LeaseDeadline)
@@ -73,6 +109,11 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
             }
 
             await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            if (listens)
+            {
+                await inspector.FindObjectionAsync([member], join.Admission, _ => listens = false, cancellation)
+                    .ConfigureAwait(false);
+            }
         }
     }
 }
