@@ -106,6 +106,9 @@ public static class FeatureLevels
     /// <summary>The rules for leaving, shutting down and fencing allow for a fault during planned work.</summary>
     public const uint Intent = Rollback;
 
+    /// <summary>The daemons' probes help to choose the side of a cut that gives way. Came with the same release.</summary>
+    public const uint TestedPaths = Rollback;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = Rollback;
 
@@ -135,6 +138,7 @@ public static class FeatureLevels
         Command.KindOneofCase.GroupJoin when command.GroupJoin.KernelLockSpace.Length > 0 => KernelGroups,
         Command.KindOneofCase.GroupJoin when command.GroupJoin is not { AckDeadlineMs: 0, LateMember: LateMember.Unspecified } =>
             Membership,
+        Command.KindOneofCase.CutReport when command.CutReport.IsWitness => TestedPaths,
         Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,
         Command.KindOneofCase.GroupLeave when command.GroupLeave.Holders.Count > 0 => MemberHealth,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,

@@ -12,6 +12,7 @@ internal sealed class CutProber(NodeId self, ClusterState state) : IDuty
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(0.9);
 
     private readonly SortedSet<ulong> _requests = [];
+    private readonly CutWitness _witness = new(self, state);
     private MonotonicTime _probeAt = MonotonicTime.DistantPast;
 
     private IEnumerable<MemberCut> Own => state.Cuts.Where(cut => cut.From == self.Value);
@@ -35,15 +36,26 @@ internal sealed class CutProber(NodeId self, ClusterState state) : IDuty
                 End(cut, host.Submit);
             }
         }
+
+        if (_witness.HasWork)
+        {
+            foreach (CutReport report in _witness.Probe(host.Effects.CutProbes))
+            {
+                _requests.Add(host.Submit(new Command { RequiredLevel = FeatureLevels.TestedPaths, CutReport = report }));
+            }
+        }
     }
 
     public void Passed(CutProbe probe, Func<Command, ulong> submit)
     {
+        _witness.Passed(probe);
         foreach (MemberCut cut in Own.Where(each => each.To == probe.Node.Value && ProbeOf(each)?.Endpoint == probe.Endpoint))
         {
             End(cut, submit);
         }
     }
+
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now) => _witness.Forgive();
 
     void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now) => _requests.Remove(request);
 

@@ -60,8 +60,8 @@ internal sealed class CutRules(
     private static string Describe(CutLink cut, List<CutLink> links) => GroupBlame.DescribeCut(
         cut.Group.MemberMap[cut.Loser.Id], links.Where(link => link.Loser.Id == cut.Loser.Id).Select(link => link.Peer));
 
-    private List<CutLink> Find() =>
-        context.FeatureLevel < FeatureLevels.Tolerance ? [] : CutSides.Find(groups.All, HasLost, context.ToleranceMutations);
+    private List<CutLink> Find() => context.FeatureLevel < FeatureLevels.Tolerance ? [] : CutSides.Find(
+        groups.All, HasLost, context.FeatureLevel < FeatureLevels.TestedPaths ? [] : cuts.Lasting, context.ToleranceMutations);
 
     private bool HasLost(NodeId id) =>
         cuts.Lasting.Any(cut => cut.Loser == id.Value && cut.Groups.Count > 0)

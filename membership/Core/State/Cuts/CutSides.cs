@@ -1,18 +1,21 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
 /// <summary>
-/// Finds the cuts in the members' reports, and the side that gives way. Only a link that both ends report is a cut: a member that
-/// is paused, hung or dead reports nothing, so it never costs another its place (L3). The choice is made among nodes and for all
-/// groups at once, because a program that uses two lock spaces needs both on one side.
+/// Finds the cuts in the members' reports, and the side that gives way. A link is cut only if both ends report it, or a daemon's
+/// probe confirms it: a member that is paused, hung or dead reports nothing, so it never costs another its place (L3). The choice
+/// is made among nodes and for all groups at once, because a program that uses two lock spaces needs both on one side.
 /// </summary>
 internal static class CutSides
 {
     /// <param name="groups">All groups.</param>
     /// <param name="hasLost">Whether a node is on the losing side already, and so stays there.</param>
+    /// <param name="probed">The paths on which the daemons' probes fail.</param>
     /// <param name="mutations">Canaries for tests.</param>
-    public static List<CutLink> Find(IEnumerable<GroupRecord> groups, Predicate<NodeId> hasLost, ToleranceMutations mutations)
+    public static List<CutLink> Find(
+        IEnumerable<GroupRecord> groups, Predicate<NodeId> hasLost, IEnumerable<MemberCut> probed, ToleranceMutations mutations)
     {
         List<CutLink> links = [];
         foreach (GroupRecord group in groups)
@@ -25,14 +28,14 @@ internal static class CutSides
                     isMutual = true;
                 }
 
-                if (isMutual)
+                if (isMutual || (!group.IsKernelHeld && probed.Any(cut => IsPath(cut, from.Member.Node, to.Member))))
                 {
                     links.Add(new CutLink(group, from.Member, to.Member));
                 }
             }
         }
 
-        List<NodeId> ranking = Rank(links, hasLost);
+        List<NodeId> ranking = Rank(links, hasLost, node => probed.Any(cut => cut.To == node.Value && cut.Loser == cut.To));
         return
         [
             .. links
@@ -42,6 +45,9 @@ internal static class CutSides
                 .DistinctBy(link => (link.Loser.Id, link.Peer.Id)),
         ];
     }
+
+    public static bool IsPath(MemberCut cut, NodeId from, GroupMember to) =>
+        (cut.From, cut.To, cut.Endpoint) == (from.Value, to.Node.Value, to.Endpoint);
 
     /// <summary>
     /// Each member that can't reach one on another node. A controller's link says nothing of its kernel's, so there the kernel
@@ -66,10 +72,10 @@ internal static class CutSides
 
     /// <summary>
     /// The nodes that stay, and then the others. The node that is cut off from the fewest stays, which is one of the larger side;
-    /// on a tie it is one that has served a generation, and then the one with the lowest number. Those that it can't reach give
-    /// way, and the choice goes on among the rest.
+    /// on a tie it is one that has served a generation, then one that the witnesses reach, and then the one with the lowest
+    /// number. Those that it can't reach give way, and the choice goes on among the rest.
     /// </summary>
-    private static List<NodeId> Rank(List<CutLink> links, Predicate<NodeId> hasLost)
+    private static List<NodeId> Rank(List<CutLink> links, Predicate<NodeId> hasLost, Predicate<NodeId> isMissed)
     {
         SortedDictionary<NodeId, SortedSet<NodeId>> open = [];
         foreach ((NodeId one, NodeId other) in links.Select(link => (link.Loser.Node, link.Peer.Node)))
@@ -88,7 +94,7 @@ internal static class CutSides
         while (open.Count > 0)
         {
             NodeId kept = open.Keys.MinBy(
-                node => (hasLost(node), open[node].Count(open.ContainsKey), !serving.Contains(node), node.Value));
+                node => (hasLost(node), open[node].Count(open.ContainsKey), !serving.Contains(node), isMissed(node), node.Value));
             staying.Add(kept);
             losing.AddRange(open[kept].Where(open.ContainsKey));
             losing.ForEach(node => open.Remove(node));

@@ -37,7 +37,8 @@ internal sealed class CutTable(StateContext context, NodeTable nodes, GroupTable
         }
         else
         {
-            FindOrAdd(report.From, report.To, report.Endpoint, loser: report.From);
+            bool isWitness = report.IsWitness && context.FeatureLevel >= FeatureLevels.TestedPaths;
+            FindOrAdd(report.From, report.To, report.Endpoint, loser: isWitness ? report.To : report.From);
         }
 
         return context.Accepted();
