@@ -87,6 +87,15 @@ public static class AttentionCauses
     /// <summary>A cut between lock managers keeps a node out of lock spaces.</summary>
     public const string CutOff = "cut-off";
 
+    /// <summary>A path takes connections, but drops packets of full size.</summary>
+    public const string LinkMtu = "link-mtu";
+
+    /// <summary>A link between lock managers keeps failing and returning.</summary>
+    public const string LinkFlapping = "link-flapping";
+
+    /// <summary>A node that is in service has lost its lockd.</summary>
+    public const string LockdMissing = "lockd-missing";
+
     /// <summary>A request waits for a lock whose process has ended.</summary>
     public const string OrphanBlocks = "orphan-blocks";
 
@@ -145,7 +154,7 @@ public static class AttentionCauses
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
-        LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending,
+        LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing,
         ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised,
     ];
 }

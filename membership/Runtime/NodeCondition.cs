@@ -18,6 +18,15 @@ public sealed record NodeCondition
     /// <summary>Why the log can't prepare its next file or delete old ones; null if it can.</summary>
     public string? LogTrouble { get; init; }
 
+    /// <summary>A lockd has run on it, and none has for longer than a restart takes.</summary>
+    public bool HasLostLockd { get; init; }
+
+    /// <summary>The groups whose members have lately failed to reach a joiner on it, each with an objection.</summary>
+    public IReadOnlyList<(string Group, string Objection)> RefusedLockManagers { get; init; } = [];
+
+    /// <summary>The ports of other nodes that take its connections, but no packets of full size.</summary>
+    public IReadOnlyList<(uint Node, string Endpoint)> NarrowPaths { get; init; } = [];
+
     /// <summary>When its certificate for peer links expires; null on plain links.</summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 }

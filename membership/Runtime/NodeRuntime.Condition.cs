@@ -18,6 +18,9 @@ public sealed partial class NodeRuntime
         ClockRate = _clockRate.Measure(),
         SyncDuration = _syncs.Median,
         LogTrouble = _log.Trouble?.Message,
+        HasLostLockd = HasLostLockd(),
+        RefusedLockManagers = _admission.Refusals,
+        NarrowPaths = [.. (_survey?.Failing ?? []).Select(port => (port.Node.Value, port.Endpoint))],
         CertificateNotAfter = PeerCertificateNotAfter,
     };
 

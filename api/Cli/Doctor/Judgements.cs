@@ -22,7 +22,7 @@ internal static class Judgements
     {
         AttentionCauses.ConnectionRefused or AttentionCauses.NameNotResolved or AttentionCauses.LinkDown
             or AttentionCauses.LinkTls or AttentionCauses.LinkRejected or AttentionCauses.ListensOnLoopback
-            or AttentionCauses.NotHeard or AttentionCauses.CutOff
+            or AttentionCauses.NotHeard or AttentionCauses.CutOff or AttentionCauses.LinkMtu or AttentionCauses.LinkFlapping
             or WarningCauses.NameLookup or WarningCauses.RoundTrip => "links",
         AttentionCauses.NoFenceDevice or AttentionCauses.FenceNotProbed or AttentionCauses.FenceDegraded
             or AttentionCauses.FenceNotReady or WarningCauses.DeviceName => "fencing",

@@ -30,6 +30,7 @@ internal static class Advisor
             .. MachineAdvice.Of(view, facts),
             .. view.Quorum.Stale ? replicated.Select(item => Advice.LastKnown(item, view.Quorum.Quorate)) : replicated,
             .. LinkAdvice.Of(view, facts),
+            .. PathAdvice.Of(view, facts),
             .. ReadinessAdvice.Of(view),
             .. facts.Orphans,
             .. facts.Kubernetes,

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Http;
@@ -36,6 +37,7 @@ internal sealed partial class RuntimeCluster(
 
     private readonly OwnReadiness _readiness = readiness ?? new OwnReadiness(runtime, self, fencing);
     private OrphanWatch? _orphans;
+    private PeerFindings? _findings;
 
     public OrphanWatch Orphans => LazyInitializer.EnsureInitialized(ref _orphans, () => new OrphanWatch(
         this, (node, cancellation) => runtime.AskDaemonAsync(new NodeId(node), OrphanWatch.Topic, "all", cancellation)));
@@ -65,7 +67,30 @@ internal sealed partial class RuntimeCluster(
     /// <inheritdoc/>
     public Task RefreshHealthAsync(CancellationToken cancellation) => Task.WhenAll(
         RefreshOwnReadinessAsync(cancellation),
+        LazyInitializer.EnsureInitialized(ref _findings, WatchPeers).RefreshAsync(cancellation),
         Orphans.RefreshAsync(cancellation));
+
+    /// <summary>The answer to another daemon's <see cref="PeerFindings"/>.</summary>
+    public async Task<string> AnswerFindingsAsync(CancellationToken cancellation)
+    {
+        Dictionary<uint, string> names = await runtime.ReadAsync(
+            (node, _) => node.State.Nodes.ToDictionary(each => each.Id.Value, each => each.Name),
+            cancellation).ConfigureAwait(false);
+        IReadOnlyList<AttentionDocument> found = [.. PathAdvice.Own(Named(self.Value), runtime.Condition, Named)];
+        return JsonSerializer.Serialize(found, ApiJson.Default.IReadOnlyListAttentionDocument);
+
+        string Named(uint id) => names.GetValueOrDefault(id, $"node {id}");
+    }
+
+    // In a large cluster the questions would grow with its square, so each node reports only its own findings.
+    private PeerFindings WatchPeers() => new(
+        () => runtime.ReadAsync(
+            (node, _) => node.State.Nodes
+                .Where(each => each.Id != self && node.State.Nodes.Count <= Planning.LargeCluster.MaxSmall)
+                .Where(each => each is { State: NodeLifeState.Up, IsSuspect: false, FeatureLevel: >= FeatureLevels.TestedPaths })
+                .Select(each => each.Id.Value).ToArray(),
+            CancellationToken.None),
+        (node, cancellation) => runtime.AskDaemonAsync(new NodeId(node), PeerFindings.Topic, "all", cancellation));
 
     /// <inheritdoc/>
     public Task<OwnStatus> ReadOwnStatusAsync(CancellationToken cancellation) => OnLoopAsync(projection.Own, cancellation);
@@ -80,11 +105,12 @@ internal sealed partial class RuntimeCluster(
     /// <inheritdoc/>
     public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation)
     {
-        var (complete, timing, votes, quorum) = await OnLoopAsync(
+        var (complete, timing, votes, flapping, quorum) = await OnLoopAsync(
             (node, state, now) => (
                 projection.Copy(node, state, now),
                 node.Settings.Timing,
                 state.Voters.ToDictionary(voter => voter.Value, state.VotesOf),
+                node.FlappingLinks(now),
                 node.IsQuorate(now) ? null : QuorumFacts.Of(node, runtime.FullDataPath, now)),
             cancellation).ConfigureAwait(false);
 
@@ -100,6 +126,8 @@ internal sealed partial class RuntimeCluster(
             Quorum = quorum,
             OwnReadiness = _readiness.Latest,
             Orphans = _orphans?.Found ?? [],
+            PeerFindings = _findings?.Found ?? [],
+            FlappingLinks = flapping,
             Kubernetes = Kubernetes,
             Condition = runtime.Condition,
             Watchdog = guard?.Document(),

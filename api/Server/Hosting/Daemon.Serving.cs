@@ -60,6 +60,8 @@ internal sealed partial class Daemon
         await using var hooks = new DisposedOnce(Hooks(cluster, loggers));
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
         runtime.AnswerDaemons(Locks.OrphanWatch.Topic, (_, cancellation) => cluster.Orphans.AnswerAsync(cancellation));
+        runtime.AnswerDaemons(PeerFindings.Topic, (_, cancellation) => cluster.AnswerFindingsAsync(cancellation));
+        runtime.StartSelfTests(following.Token);
         Task workload = Kubernetes.WorkloadService.RunAsync(_configuration, runtime, cluster, log, following.Token);
 
         // The first socket error makes the runtime index all method names, which would cost every node 30 ms when a voter dies.

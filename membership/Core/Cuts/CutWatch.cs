@@ -30,6 +30,8 @@ internal sealed class CutWatch(
     private bool _isSurveyed;
     private bool _isCounting;
 
+    public LinkFlaps Flaps => field ??= new LinkFlaps(state);
+
     bool IDuty.IsIdle => !_isCounting;
 
     /// <summary>This process was stalled, and may not have applied the newest reports.</summary>
@@ -45,6 +47,11 @@ internal sealed class CutWatch(
         bool isCurrent = host.IsCurrent(now);
         Count(isCurrent ? now - _lookedAt : TimeSpan.Zero, isCurrent && grantor.IsGranting(now));
         _lookedAt = now;
+        if (isCurrent)
+        {
+            Flaps.Look(now);
+        }
+
         List<CutLink> due = _ages.Count == 0 ? [] : state.CutLinks.FindAll(IsDue);
         uint[] losers = [.. due.Select(link => link.Loser.Node.Value).Distinct().Order()];
         if (!losers.SequenceEqual(_losers))

@@ -30,6 +30,7 @@ public sealed partial class ClusterNode
     private readonly TwoNodeStandoff _standoff;
     private readonly FenceSupervisor _supervisor;
     private readonly MemberWatch _members;
+    private readonly CutWatch _cutWatch;
     private readonly CutProber _cutProber;
     private readonly NoQuorumStop _stop;
     private readonly VoterSteward _voters;
@@ -128,6 +129,7 @@ public sealed partial class ClusterNode
 
         MemberPenalties penalties = new(State, _settings, _dutyLog, options.Mutations);
         GroupSupervisor groups = new(State, _grantor, penalties, options.Mutations);
+        _cutWatch = new CutWatch(State, _settings, penalties, _grantor);
         _cutProber = new CutProber(options.Self, State);
         _members = new MemberWatch(State, options.Mutations);
         _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations, _rules);
@@ -178,7 +180,7 @@ public sealed partial class ClusterNode
             _assembly,
             groups,
             _members,
-            new CutWatch(State, _settings, penalties, _grantor),
+            _cutWatch,
             _cutProber,
             _voters,
             handovers,
@@ -385,6 +387,16 @@ public sealed partial class ClusterNode
         {
             Advance(now);
         }
+    }
+
+    /// <summary>The pairs of nodes between whose lock managers the link keeps failing and returning.</summary>
+    public IReadOnlyList<(uint One, uint Other)> FlappingLinks(MonotonicTime now) => _cutWatch.Flaps.Find(now);
+
+    /// <summary>Reports that the shell has begun to test the idle disk with a sync, or that the sync is done.</summary>
+    public void DiskTested(bool isDone, MonotonicTime now)
+    {
+        Begin(now);
+        _stalls.Disk.Tested(isDone, now);
     }
 
     /// <summary>Reports that one of <see cref="NodeEffects.CutProbes"/> got through. One that did not needs no report.</summary>

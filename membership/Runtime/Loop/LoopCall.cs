@@ -190,6 +190,12 @@ internal sealed class CutProbePassedCall(CutProbe probe) : NodeCall
     public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.CutProbePassed(probe, now);
 }
 
+/// <summary>A test of the idle disk has begun, or is done.</summary>
+internal sealed class DiskTestedCall(bool isDone) : NodeCall
+{
+    public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.DiskTested(isDone, now);
+}
+
 /// <summary>A silent node's kubelet has answered, or its machine has refused the connection.</summary>
 internal sealed class KubeletAnsweredCall(KubeletProbe probe, bool isRefusal) : NodeCall
 {

@@ -34,6 +34,12 @@ internal sealed record LocalFacts
     /// <summary>An item for each lock space in which the last search found a request that waits for an orphan.</summary>
     public IReadOnlyList<AttentionDocument> Orphans { get; init; } = [];
 
+    /// <summary>What the other daemons have found of their own paths and lock managers.</summary>
+    public IReadOnlyList<AttentionDocument> PeerFindings { get; init; } = [];
+
+    /// <inheritdoc cref="ClusterNode.FlappingLinks"/>
+    public IReadOnlyList<(uint One, uint Other)> FlappingLinks { get; init; } = [];
+
     /// <summary>What the last survey of Kubernetes has found.</summary>
     public IReadOnlyList<AttentionDocument> Kubernetes { get; init; } = [];
 
