@@ -236,7 +236,7 @@ internal sealed class LockInspector(ICluster cluster)
         return (now, now.Groups.FirstOrDefault(group => group.Name == name) ?? throw Problems.UnknownGroup(name));
     }
 
-    private async Task<LockSpaceDocument> ReadSpaceAsync(ClusterDocument now, GroupDocument group, CancellationToken cancellation)
+    public async Task<LockSpaceDocument> ReadSpaceAsync(ClusterDocument now, GroupDocument group, CancellationToken cancellation)
     {
         LockMemberDocument[] members = await Task.WhenAll(group.Members.Select(async member =>
         {

@@ -10,9 +10,10 @@ using Cluster.Runtime.Inspection;
 namespace Cluster.Api.Server.Locks;
 
 /// <summary>
-/// Finds the orphans that keep requests waiting. Only the lock managers know them, so they are asked, but only while the health
-/// status is being read. No reader waits for a manager that is stuck. In a large cluster only the leader searches, and the
-/// others ask it: with every node being scraped, the questions would otherwise grow with the square of the cluster.
+/// Finds the orphans that keep requests waiting, and the kernels that still recover although their group is ready. Only the lock
+/// managers know them, so they are asked, but only while the health status is being read. No reader waits for a manager that is
+/// stuck. In a large cluster only the leader searches, and the others ask it: with every node being scraped, the questions would
+/// otherwise grow with the square of the cluster.
 /// </summary>
 /// <param name="cluster">This node.</param>
 /// <param name="ask">Gets the result of <see cref="AnswerAsync"/> from the node with that id.</param>
@@ -31,6 +32,7 @@ internal sealed class OrphanWatch(ICluster cluster, Func<uint, CancellationToken
     private readonly Lock _gate = new();
     private readonly LockInspector _inspector = new(cluster);
     private readonly ConcurrentDictionary<string, AttentionDocument?> _found = new();
+    private readonly ConcurrentDictionary<string, ulong> _recovered = new();
     private Task _search = Task.CompletedTask;
     private long _searchedAt;
     private long _readAt;
@@ -77,10 +79,11 @@ internal sealed class OrphanWatch(ICluster cluster, Func<uint, CancellationToken
     private async Task SearchAsync()
     {
         ClusterDocument now = await cluster.ReadAsync(CancellationToken.None).ConfigureAwait(false);
-        GroupDocument[] spaces = [.. now.Groups.Where(group => group.Kind == "lockd")];
+        GroupDocument[] spaces = [.. now.Groups.Where(group => group.Kind is "lockd" or "kernel" or "kernel-sctp")];
         foreach (string gone in _found.Keys.Except(spaces.Select(space => space.Name)))
         {
             _found.TryRemove(gone, out _);
+            _recovered.TryRemove(gone, out _);
         }
 
         // A leader of an older release does not know the question.
@@ -97,9 +100,31 @@ internal sealed class OrphanWatch(ICluster cluster, Func<uint, CancellationToken
         await Parallel.ForEachAsync(
             spaces,
             new ParallelOptions { MaxDegreeOfParallelism = SpacesAtOnce },
-            async (space, cancellation) => _found[space.Name] = OrphanAdvice.Of(
-                space.Name, await _inspector.ReadWaitsForOrphansAsync(now, space, cancellation).ConfigureAwait(false)))
+            async (space, cancellation) => _found[space.Name] = await FindAsync(now, space, cancellation).ConfigureAwait(false))
             .ConfigureAwait(false);
+    }
+
+    private async Task<AttentionDocument?> FindAsync(ClusterDocument now, GroupDocument space, CancellationToken cancellation)
+    {
+        if (space.Kind == "lockd")
+        {
+            return OrphanAdvice.Of(
+                space.Name, await _inspector.ReadWaitsForOrphansAsync(now, space, cancellation).ConfigureAwait(false));
+        }
+
+        // The answer takes a walk through the kernel's locks, so a generation that has recovered is not asked again.
+        if (space.State != GroupState.Ready || (_recovered.TryGetValue(space.Name, out ulong known) && known == space.Generation))
+        {
+            return null;
+        }
+
+        LockSpaceDocument read = await _inspector.ReadSpaceAsync(now, space, cancellation).ConfigureAwait(false);
+        if (read.Members.All(member => member.Report is { State: "granting" } report && report.Generation == space.Generation))
+        {
+            _recovered[space.Name] = space.Generation;
+        }
+
+        return KernelAdvice.Of(read);
     }
 
     private async Task<IReadOnlyList<AttentionDocument>> AskLeaderAsync(uint leader)

@@ -8,6 +8,9 @@ namespace Cluster.Locks.LinuxKernel.Kernel;
 internal sealed class KernelFiles : IKernel
 {
     private const string Spaces = "/sys/kernel/dlm";
+    private const long TableKeptMs = 500;
+
+    private (string Text, long UntilMs) _tcp = ("", 0);
 
     /// <summary>Also counts a lock space that is being freed.</summary>
     public static bool HasLockSpaces => Directory.EnumerateDirectories(Spaces).Any();
@@ -65,7 +68,7 @@ internal sealed class KernelFiles : IKernel
 
     public bool IsCutFrom(string address) => KernelAddress.Parse(address) is { IsSctp: true } peer
         ? HasSctpPath(peer) == false
-        : TcpTable.IsRetransmitting(ReadTcp(), address);
+        : TcpTable.IsRetransmitting(RecentTcp(), address);
 
     public KernelSurvey Survey()
     {
@@ -85,6 +88,17 @@ internal sealed class KernelFiles : IKernel
     }
 
     public bool? IsCallerWaiting() => ProcFs.IsThreadBlockedIn("do_uevent");
+
+    // One reading serves all peers of a report.
+    private string RecentTcp()
+    {
+        if (Environment.TickCount64 >= _tcp.UntilMs)
+        {
+            _tcp = (ReadTcp(), Environment.TickCount64 + TableKeptMs);
+        }
+
+        return _tcp.Text;
+    }
 
     private static string ReadTcp() => BestEffort.ReadText("/proc/net/tcp") + BestEffort.ReadText("/proc/net/tcp6");
 

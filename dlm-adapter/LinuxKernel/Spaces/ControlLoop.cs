@@ -108,7 +108,8 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
         foreach ((string name, SpaceShell shell) in _shells)
         {
             Space? space = core.Spaces.FirstOrDefault(each => each.Name == name);
-            shell.Link.Report(SpaceShell.ReportOf(space, shell.Companion.FindUnreachable(), IsCutFrom));
+            MemberReport report = SpaceShell.ReportOf(space, shell.Companion.FindUnreachable(), IsCutFrom);
+            shell.Link.Report(shell.KernelLinks.AddTo(report, space, IsCutFrom, BootTime.Now));
         }
 
         bool IsCutFrom(string peer) => cuts.TryGetValue(peer, out bool isCut) ? isCut : cuts[peer] = kernel.IsCutFrom(peer);

@@ -34,6 +34,8 @@ internal sealed class SpaceShell
 
     public GroupLink Link { get; }
 
+    public KernelLinks KernelLinks { get; } = new();
+
     /// <summary>Operators' questions are answered on other threads, from this copy.</summary>
     public void Publish(Space space) => _status = StatusOf(space);
 

@@ -31,7 +31,7 @@ internal sealed record LocalFacts
     /// <summary>Null while the node has quorum.</summary>
     public QuorumFacts? Quorum { get; init; }
 
-    /// <summary>An item for each lock space in which the last search found a request that waits for an orphan.</summary>
+    /// <summary>An item for each lock space in which the last search found a wait for an orphan or for a kernel.</summary>
     public IReadOnlyList<AttentionDocument> Orphans { get; init; } = [];
 
     /// <summary>What the other daemons have found of their own paths and lock managers.</summary>
