@@ -2,6 +2,7 @@ using Cluster.Client;
 using Cluster.Linux;
 using Cluster.Membership;
 using Cluster.Runtime.Loop;
+using Cluster.Runtime.MemberSocket;
 using Cluster.Runtime.SelfTests;
 
 namespace Cluster.Runtime;
@@ -27,7 +28,7 @@ public sealed partial class NodeRuntime
         // A stop waits for neither: they may hang on the very fault that they look for.
         Task stopped = Task.WhenAny(_completion.Task, Task.Delay(Timeout.Infinite, stop));
         new Thread(() => TestMachine(stopped)) { IsBackground = true, Name = "cluster check" }.Start();
-        new MemberSocket.OwnedTasks(_logger).Own(TestPathsAsync(_survey, stop));
+        new OwnedTasks(_logger).Own(TestPathsAsync(_survey, stop));
     }
 
     private bool HasLostLockd() => _lockd is { } lockd && lockd.IsLost(

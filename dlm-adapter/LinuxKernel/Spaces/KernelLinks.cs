@@ -24,7 +24,7 @@ internal sealed class KernelLinks
     /// <summary>Adds those peers to what the controller's own links show.</summary>
     public MemberReport AddTo(MemberReport report, Space? space, Func<string, bool> isKernelCutFrom, MonotonicTime now)
     {
-        if (space is not { Use: KernelUse.Mounted, IsRunning: true })
+        if (space is not { Use: KernelUse.Mounted })
         {
             _failingSince.Clear();
         }

@@ -36,6 +36,21 @@ public sealed class PortProberTests
             .Replace("CLOSED", $"{((IPEndPoint)closed.LocalEndPoint!).Port}", StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_probe_is_a_hello_in_a_full_packet_and_needs_no_answer_from_the_process()
+    {
+        using Socket paused = Bound();
+        paused.Listen();
+        PortProber prober = new(NameCache.Shared, _ => { }, NullLogger.Instance) { Timeout = TimeSpan.FromSeconds(30) };
+
+        Assert.True(await prober.PassesAsync(new CutProbe(new NodeId(2), $"{paused.LocalEndPoint}", [], MustAccept: true)));
+
+        await using NetworkStream stream = new(await paused.AcceptAsync(), ownsSocket: true);
+        byte[] jumbo = new byte[9000];
+        await stream.ReadExactlyAsync(jumbo);
+        Assert.True(Cluster.Transport.LinkProbe.IsStart(jumbo.AsSpan(0, Cluster.Transport.LinkProbe.StartBytes)));
+    }
+
     private static Socket Bound()
     {
         Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

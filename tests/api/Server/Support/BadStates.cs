@@ -87,6 +87,9 @@ internal static class BadStates
             CertificateExpired, "certificate of n1 has expired", Own(new() { CertificateNotAfter = DateTimeOffset.UnixEpoch })),
         ["clock too fast"] = new(ClockRate, "clock of n1 runs too fast", Own(new() { ClockRate = 1.08 })),
         ["slow disk"] = new(SlowDisk, "log writes took 900 ms", Own(new() { SyncDuration = TimeSpan.FromMilliseconds(900) })),
+        ["lost lockd"] = new(LockdMissing, "has lost its lockd", Own(new() { HasLostLockd = true })),
+        ["refused joiner"] = new(CutOff, "no route", Own(new() { RefusedLockManagers = [("jobs", "no route")] })),
+        ["wrong MTU"] = new(LinkMtu, "do not reach n2", Own(new() { NarrowPaths = [(2, "10.0.0.2:7300")] })),
         ["full disk"] = new(LogDisk, "No space left on device", Own(new() { LogTrouble = "No space left on device" })),
         ["watchdog not petted"] = new(Watchdog, "not petted (poisoned)", cluster => cluster.Watchdog = new WatchdogDocument
         {

@@ -110,6 +110,23 @@ public sealed class LogStallTests
     }
 
     [Fact]
+    public void An_idle_disk_is_named_while_its_test_hangs()
+    {
+        var cluster = new StallCluster();
+        Machine hung = cluster.Followers[0];
+
+        hung.Node.DiskTested(isDone: false, cluster.Now);
+        cluster.Run(4.9);
+        AssertEverywhere(cluster, null);
+        cluster.Run(4);
+        AssertEverywhere(cluster, Stall(false, LogStallCause.FollowerDisk, hung));
+
+        hung.Node.DiskTested(isDone: true, cluster.Now);
+        cluster.Run(4);
+        AssertEverywhere(cluster, null);
+    }
+
+    [Fact]
     public void One_lost_request_is_no_stall()
     {
         var cluster = new StallCluster { Drops = (_, _, _) => true };

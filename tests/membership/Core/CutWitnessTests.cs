@@ -1,0 +1,81 @@
+namespace Cluster.Membership.Tests;
+
+/// <summary>What node 1 finds out about links that members report.</summary>
+public sealed class CutWitnessTests
+{
+    [Theory]
+    [InlineData(new uint[] { 3 }, 3U)]
+    [InlineData(new uint[] { 2 }, 2U)]
+    [InlineData(new uint[] { 2, 3 }, 2U)]
+    [InlineData(new uint[0], 2U)]
+    public void Of_two_ends_the_one_that_a_witness_misses_gives_way(uint[] reached, uint staying)
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 2, 3);
+
+        cuts.Cut([2], [3]);
+        Probe(cuts, reached);
+
+        Assert.Equal([staying], cuts.NodesIn("a"));
+        Assert.DoesNotContain(cuts.State.Cuts, cut => cut.From == 1);
+    }
+
+    [Fact]
+    public void A_witness_does_not_outweigh_the_larger_side()
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 2, 3, 4);
+
+        cuts.Cut([2], [3, 4]);
+        Probe(cuts, [2]);
+
+        Assert.Equal([3U, 4U], cuts.NodesIn("a"));
+    }
+
+    [Theory]
+    [InlineData(new uint[0], new uint[] { 2, 3 })]
+    [InlineData(new uint[] { 2, 3 }, new uint[] { 1, 2, 3 })]
+    public void A_lone_reporter_gives_way_if_its_daemon_misses_the_others_too(uint[] reached, uint[] staying)
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 1, 2, 3);
+
+        cuts.Report([1], [2, 3]);
+        Probe(cuts, reached);
+
+        Assert.Equal(staying, cuts.NodesIn("a"));
+    }
+
+    [Theory]
+    [InlineData(3, true, 1)]
+    [InlineData(2, true, 0)]
+    [InlineData(3, false, 0)]
+    public void A_link_that_both_ends_keep_reporting_is_shown_for_a_minute(int failures, bool isMutual, int shown)
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 2, 3);
+        for (int round = 0; round < failures; round++)
+        {
+            cuts.Report([2], [3]);
+            cuts.Report([3], isMutual ? [2] : []);
+            cuts.Run(2);
+            cuts.Report([2, 3], []);
+            cuts.Run(2);
+        }
+
+        Assert.Equal(shown, cuts.Driver.Node.FlappingLinks(cuts.Driver.Now).Count);
+        Assert.Empty(cuts.Driver.Node.FlappingLinks(cuts.Driver.Now + TimeSpan.FromMinutes(1)));
+    }
+
+    // For 10 s, which outlasts the tolerance.
+    private static void Probe(CutDriver cuts, uint[] reached)
+    {
+        for (int step = 0; step < 100; step++)
+        {
+            cuts.Run(0.1);
+            List<CutProbe> passed = cuts.Driver.CutProbes.FindAll(probe => reached.Contains(probe.Node.Value));
+            cuts.Driver.CutProbes.Clear();
+            passed.ForEach(probe => cuts.Driver.Node.CutProbePassed(probe, cuts.Driver.Now));
+        }
+    }
+}
