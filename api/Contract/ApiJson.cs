@@ -65,6 +65,8 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(ServiceDocument))]
 [JsonSerializable(typeof(ServiceDefinition))]
 [JsonSerializable(typeof(ServiceSpec))]
+[JsonSerializable(typeof(ResourceSpec))]
+[JsonSerializable(typeof(ConditionSpec))]
 [JsonSerializable(typeof(ServiceCondition))]
 [JsonSerializable(typeof(ServiceRequest))]
 [JsonSerializable(typeof(ServiceChange))]

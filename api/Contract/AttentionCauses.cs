@@ -114,6 +114,12 @@ public static class AttentionCauses
     /// <summary>The node that holds a service runs no supervisor.</summary>
     public const string ServiceUnsupervised = "service-unsupervised";
 
+    /// <summary>A node lacks a condition of a service, or the carrier for its address.</summary>
+    public const string ServiceUnmet = "service-unmet";
+
+    /// <summary>An operator has left a service unmanaged.</summary>
+    public const string ServiceUnmanaged = "service-unmanaged";
+
     /// <summary>Nothing listens at a peer's address.</summary>
     public const string ConnectionRefused = "connection-refused";
 
@@ -155,6 +161,6 @@ public static class AttentionCauses
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing,
-        ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised,
+        ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged,
     ];
 }

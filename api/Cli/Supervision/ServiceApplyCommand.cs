@@ -21,7 +21,10 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
     };
 
     // Not a DryRunOption, which ends a command at its first write.
-    private readonly Option<bool> _dry = new("--dry-run", "-n") { Description = "Change nothing; only validate." };
+    private readonly Option<bool> _dry = new("--dry-run", "-n")
+    {
+        Description = "Change nothing; validate, and list what would be stopped, started or moved.",
+    };
 
     private readonly Option<bool> _force = new("--force")
     {
@@ -71,6 +74,8 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
 
             string deed = change.Created ? "created" : "changed";
             lines.Add(!change.Changed ? $"{name} is unchanged." : isDry ? $"{name} would be {deed}." : $"{name} was {deed}.");
+            lines.AddRange((change.Plan ?? []).Where(step => isDry || step.Split(' ')[0] is "stop" or "restart")
+                .Select(step => $"  The cluster {(isDry ? "would" : "will")} {step}."));
         }
 
         if (!isDry && result.GetValue(_wait))

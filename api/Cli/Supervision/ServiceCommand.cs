@@ -4,6 +4,7 @@ using Cluster.Api.Cli.Commands.Nodes;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Supervision;
@@ -20,6 +21,9 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
         BuildOrder("start", "Start a service, and allow it again on the nodes where it has failed."),
         BuildOrder("stop", "Stop a service until it is started or moved."),
         BuildOrder("move", "Move a service to another node, once. No constraint is left behind."),
+        BuildOrder("restart", "Stop a service and start it again on the same node."),
+        BuildOrder("unmanage", "Have all nodes leave a service alone, for work by hand. It always waits until they do."),
+        BuildOrder("manage", "Hand an unmanaged service back. Its node adopts what runs, and starts the rest."),
         BuildRemove(),
         new SuperviseCommand(common, console).Build(),
     };
@@ -33,9 +37,13 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
             Words.Of(service.State),
             service.Node ?? "-",
             string.Join(", ", (service.Definition.Spec.Resources ?? []).Select(resource => resource.Name)),
-            service.Detail ?? string.Join("; ", service.Reports.Where(report => report.Condition.Problem is not null)
-                .Select(report => $"on {report.Node}, {report.Condition.Problem}")),
+            service.Detail ?? string.Join("; ", service.Reports.Select(TroubleOf).OfType<string>()),
         }));
+
+    private static string? TroubleOf(ServiceReportDocument report) =>
+        report.Condition.Problem is { } problem ? $"on {report.Node}, {problem}"
+        : report.Current && ServicePlacement.Lack(report.Condition) is { } lack ? $"{report.Node} {lack}"
+        : null;
 
     private static Argument<string> NameArgument() => new("service") { Description = "The service's name." };
 
@@ -97,11 +105,13 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
                 ApiJson.Default.ServiceDocument,
                 null,
                 cancellation).ConfigureAwait(false);
-            string outcome = $"{service.Name} is to {verb}{(isMove ? $" to {service.Definition.MoveTo}" : "")}.";
-            if (result.GetValue(wait))
+            string? target = isMove ? service.Definition.MoveTo : null;
+            string deed = isMove ? $"move to {target}" : verb == "manage" ? "be managed again" : verb;
+            string outcome = $"{service.Name} is to {deed}.";
+            if (result.GetValue(wait) || verb == "unmanage")
             {
                 (service, text) = await ServiceWait
-                    .UntilSettledAsync(api, service.Name, service.Definition.MoveTo, timeout.Read(result), cancellation)
+                    .UntilSettledAsync(api, service.Name, target, timeout.Read(result), cancellation)
                     .ConfigureAwait(false);
                 outcome = ServiceWait.Describe(service);
             }

@@ -90,6 +90,12 @@ internal static class ServiceFile
             OnStopFailure = map.Word("onStopFailure", s_stopFailures),
             NoQuorum = map.Word("noQuorum", s_quorumPolicies),
             NoQuorumStopAfterMs = Milliseconds(map, "noQuorumStopAfter"),
+
+            // A daemon of release 0.8.0 refuses these keys, so their defaults are not sent.
+            Retry = map.Flag("retry", true) ? null : false,
+            FollowCarrier = map.Flag("followCarrier", true) ? null : false,
+            Conditions = map.Maps("conditions") is { Count: > 0 } conditions ? conditions.Select(ReadCondition).ToArray() : null,
+            Stopped = map.Flag("stopped", false) ? true : null,
         };
         if (map.Has("nodes") && spec.Nodes is { Count: 0 })
         {
@@ -118,6 +124,24 @@ internal static class ServiceFile
         };
         map.Close();
         return resource;
+    }
+
+    private static ConditionSpec ReadCondition(YamlMap map)
+    {
+        var condition = new ConditionSpec
+        {
+            Name = map.Text("name"),
+            Check = CommandOf(map, "check"),
+            Unit = map.Text("unit"),
+            Link = map.Text("link"),
+            Ping = map.OneOrMore("ping") is { Length: > 0 } hosts ? hosts : null,
+            EveryMs = Milliseconds(map, "every"),
+            TimeoutMs = Milliseconds(map, "timeout"),
+            Fall = map.Number("fall", 1, ConditionRules.MaxCount),
+            Rise = map.Number("rise", 1, ConditionRules.MaxCount),
+        };
+        map.Close();
+        return condition;
     }
 
     /// <summary>A list of words, or one line that is split at its spaces.</summary>

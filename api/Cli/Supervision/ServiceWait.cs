@@ -26,8 +26,10 @@ internal static class ServiceWait
             (ServiceDocument service, string text) =
                 await api.GetAsync(PathOf(name), ApiJson.Default.ServiceDocument, cancellation).ConfigureAwait(false);
             ServiceDefinition wish = service.Definition;
-            bool isRunning = service.State == ServiceState.Running;
-            if (wish.Enabled ? isRunning && service.Node == (target ?? service.Node) : service.State == ServiceState.Stopped)
+            bool isManaged = wish.Unmanaged != true;
+            bool isRunning = isManaged && service.State == ServiceState.Running;
+            if (service.State == ServiceState.Unmanaged
+                || (wish.Enabled ? isRunning && service.Node == (target ?? service.Node) : service.State == ServiceState.Stopped))
             {
                 return (service, text);
             }
@@ -38,7 +40,7 @@ internal static class ServiceWait
                     ExitCode.Refused, $"{Describe(service)} It did not start on {target}; see 'clusterctl status'.");
             }
 
-            if (service.State == ServiceState.Failed)
+            if (isManaged && service.State == ServiceState.Failed)
             {
                 throw new CliException(ExitCode.Refused, Describe(service));
             }

@@ -59,7 +59,8 @@ internal sealed class SuperviseCommand(CommonOptions common, CliConsole console)
         var presence = new Presence(cluster, new ServiceReviewer(programs).Answer, log);
         using var systemd = ServiceNotifier.Open(console.Environment(ServiceNotifier.AddressVariable), sendTimeoutMs: 1000);
         Action<string, string>? notify = systemd is null ? null : systemd.Notify;
-        var loop = new SupervisorLoop(api, cluster, new ResourceRunner(programs, state, log), presence, notify, log);
+        var loop = new SupervisorLoop(
+            api, cluster, new ResourceRunner(programs, state, log), new ConditionChecker(programs), presence, notify, log);
         using PosixSignalRegistration restart = OnSignal(PosixSignal.SIGTERM, loop.Exit);
         using PosixSignalRegistration stop = OnSignal(PosixSignal.SIGINT, loop.Leave);
         return await loop.RunAsync().ConfigureAwait(false);

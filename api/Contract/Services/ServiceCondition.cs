@@ -11,7 +11,7 @@ public sealed record ServiceCondition
     /// <summary>The revision of the resources that it has checked.</summary>
     public required ulong Revision { get; init; }
 
-    /// <summary>The round in which the node last claimed the service; 0 if it never has.</summary>
+    /// <summary>The round of the node's last claim, or a later revision that it has held; 0 if there is none.</summary>
     public ulong HeldRound { get; init; }
 
     /// <summary>The round in which the node last gave up on the service; 0 if it never has.</summary>
@@ -25,6 +25,30 @@ public sealed record ServiceCondition
 
     /// <summary>The last failure, while it matters.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>True while a node that had given up tries the service again; absent otherwise.</summary>
+    public bool? Retrying { get; init; }
+
+    /// <summary>True once the holder leaves the service alone; absent otherwise.</summary>
+    public bool? Unmanaged { get; init; }
+
+    /// <summary>The last restart for which the holder has stopped the service.</summary>
+    public ulong? Restarted { get; init; }
+
+    /// <summary>The names of the conditions that the node does not meet; absent if it meets all.</summary>
+    public string? Unmet { get; init; }
+
+    /// <summary>True while the interface of an address has no carrier; absent otherwise.</summary>
+    public bool? NoCarrier { get; init; }
+
+    /// <summary>True for 30 s after a carrier has returned; absent otherwise.</summary>
+    public bool? Settling { get; init; }
+
+    /// <summary>The log index since which the holder lacks a condition or a carrier.</summary>
+    public ulong? UnmetSince { get; init; }
+
+    /// <summary>The holder's <c>unmetSince</c>, if this node has passed all checks since it read that.</summary>
+    public ulong? Offer { get; init; }
 }
 
 /// <summary>The state of a service on one node.</summary>

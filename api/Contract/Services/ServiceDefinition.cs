@@ -9,12 +9,18 @@ public sealed record ServiceDefinition
     /// <summary>False from a stop until the next start or move.</summary>
     public required bool Enabled { get; init; }
 
-    /// <summary>Grows with each change, start and move. Failures of earlier rounds keep no node from running it.</summary>
+    /// <summary>Grows with each start and move, and some changes. Failures of earlier rounds keep no node out.</summary>
     public required ulong Round { get; init; }
 
-    /// <summary>The round in which its resources last changed.</summary>
+    /// <summary>Grows when all nodes must probe its resources: they have changed, or were unmanaged.</summary>
     public required ulong Revision { get; init; }
 
     /// <summary>The target of the move that began this round. It counts until a node has claimed the service.</summary>
     public string? MoveTo { get; init; }
+
+    /// <summary>True while no node is to check, start or stop it; absent otherwise.</summary>
+    public bool? Unmanaged { get; init; }
+
+    /// <summary>Grows with each restart that an operator orders; absent before the first.</summary>
+    public ulong? Restart { get; init; }
 }

@@ -14,7 +14,7 @@ public sealed record ServiceDocument
     /// <summary>Its state in the cluster.</summary>
     public required ServiceState State { get; init; }
 
-    /// <summary>Why it is failed, blocked or waiting; absent if nothing holds it up.</summary>
+    /// <summary>Why it is failed, blocked or waiting, or what its node lacks; absent if nothing holds it up.</summary>
     public string? Detail { get; init; }
 
     /// <summary>The node that holds it, or whose fencing it waits for; absent if there is none.</summary>
@@ -71,6 +71,9 @@ public enum ServiceState
     /// <summary>A stop has failed.</summary>
     Blocked,
 
-    /// <summary>It has failed on every node that could run it.</summary>
+    /// <summary>It has failed on every node that could run it, and no further try has succeeded yet.</summary>
     Failed,
+
+    /// <summary>An operator works on it. Its node keeps the claim, and no node checks, starts or stops it.</summary>
+    Unmanaged,
 }

@@ -6,7 +6,11 @@ namespace Cluster.Api.Contract;
 /// <param name="Services">The services, by name.</param>
 /// <param name="Hosts">All nodes, by id.</param>
 public sealed record ServiceList(
-    string AnsweredBy, ulong Index, IReadOnlyList<ServiceDocument> Services, IReadOnlyList<ServiceHostDocument> Hosts);
+    string AnsweredBy, ulong Index, IReadOnlyList<ServiceDocument> Services, IReadOnlyList<ServiceHostDocument> Hosts)
+{
+    /// <summary>The cluster's feature level. Absent before 0.9.0.</summary>
+    public uint? FeatureLevel { get; init; }
+}
 
 /// <summary>A node as a place for services.</summary>
 public sealed record ServiceHostDocument

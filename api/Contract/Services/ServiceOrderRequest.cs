@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Starts, stops or moves a service.</summary>
+/// <summary>An operator's order for a service, such as a start, a stop or a move.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record ServiceOrderRequest
 {

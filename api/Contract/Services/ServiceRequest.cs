@@ -27,6 +27,9 @@ public sealed record ServiceChange(
 {
     /// <summary>The parameters by which the service's agents tell their resources apart. Absent before 0.9.0.</summary>
     public IReadOnlyList<UniqueParameter>? Unique { get; init; }
+
+    /// <summary>What the nodes stop, start or move for this change. Each step begins with its verb.</summary>
+    public IReadOnlyList<string>? Plan { get; init; }
 }
 
 /// <summary>The outcome of removing a service.</summary>

@@ -12,4 +12,10 @@ public sealed record ServiceReview(
 
     /// <summary>Whether an agent's own validation rules out a start on this node. The warnings give the reason.</summary>
     public bool Rejected { get; init; }
+
+    /// <summary>Only in the answer to a search for copies: the resources that run on this node.</summary>
+    public IReadOnlyList<string>? Running { get; init; }
+
+    /// <summary>Likewise, those whose probe has failed or was too slow.</summary>
+    public IReadOnlyList<string>? Undecided { get; init; }
 }

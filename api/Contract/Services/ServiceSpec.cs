@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>An ordered list of resources that runs on one node at a time. Answers have all defaults filled in.</summary>
+/// <summary>An ordered list of resources that runs on one node at a time. Answers have most defaults filled in.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record ServiceSpec
 {
@@ -32,6 +32,18 @@ public sealed record ServiceSpec
 
     /// <summary>With the policy stop, how long it runs without quorum, in milliseconds. Default: 30000.</summary>
     public long? NoQuorumStopAfterMs { get; init; }
+
+    /// <summary>Whether it is tried again after it has failed on all its nodes. Absent means true.</summary>
+    public bool? Retry { get; init; }
+
+    /// <summary>Whether it leaves a node on which the interface of an address has no carrier. Absent means true.</summary>
+    public bool? FollowCarrier { get; init; }
+
+    /// <summary>What a node must meet in order to take it; at most 8.</summary>
+    public IReadOnlyList<ConditionSpec>? Conditions { get; init; }
+
+    /// <summary>Creates a new service without starting it. It is not stored, and has no effect on one that exists.</summary>
+    public bool? Stopped { get; init; }
 }
 
 /// <summary>What follows a stop that fails or times out. Either way the stop is retried, and the service stays claimed.</summary>

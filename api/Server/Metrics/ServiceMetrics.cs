@@ -4,7 +4,7 @@ using Cluster.Api.Server.Cluster;
 
 namespace Cluster.Api.Server.Metrics;
 
-/// <summary>Services that fail over. Each has at most twelve series, however many nodes there are.</summary>
+/// <summary>Services that fail over. Each has at most thirteen series, however many nodes there are.</summary>
 internal static class ServiceMetrics
 {
     /// <param name="meter">Takes the instruments.</param>
@@ -17,8 +17,9 @@ internal static class ServiceMetrics
         Gauge(
             "cluster.service.state",
             States,
-            "1 for a service's state: stopped, pending, starting, running, stopping, awaits-fencing, blocked, failed; else 0");
-        Gauge("cluster.service.enabled", Enabled, "1 while a service is to run; 0 after an operator has stopped it");
+            "1 for a service's state: stopped, pending, starting, running, stopping, awaits-fencing, blocked, failed, "
+                + "unmanaged; else 0");
+        Gauge("cluster.service.enabled", Enabled, "1 while a service is to run; 0 while an operator has it stopped or unmanaged");
         Gauge("cluster.service.holder", Holder, "Always 1: the node that holds a service, or whose fencing it waits for");
         Gauge("cluster.service.restarts", Restarts, "Recent restarts of a service on its node; ten healthy minutes reset it");
         Gauge(
@@ -31,7 +32,7 @@ internal static class ServiceMetrics
         state => new Measurement<int>(service.State == state ? 1 : 0, Name(service), Label("state", Advice.Word(state))));
 
     private static IEnumerable<Measurement<int>> Enabled(ServiceDocument service) =>
-        [new Measurement<int>(service.Definition.Enabled ? 1 : 0, Name(service))];
+        [new Measurement<int>(service.Definition is { Enabled: true, Unmanaged: not true } ? 1 : 0, Name(service))];
 
     private static IEnumerable<Measurement<int>> Holder(ServiceDocument service) =>
         service.Node is { } node ? [new Measurement<int>(1, Name(service), Label("node", node))] : [];

@@ -39,6 +39,11 @@ internal static class ServiceCheck
     public static async Task<(ServiceSpec Spec, string[] Warnings, UniqueParameter[] Unique)> ReviewAsync(
         string name, ServiceSpec spec, bool isForced, ServiceList list, ICluster cluster, CancellationToken cancellation)
     {
+        if (spec is not { Retry: null, FollowCarrier: null, Conditions: null })
+        {
+            RequireLevel($"Service {name} has 'conditions', 'retry: false' or 'followCarrier: false', which", list);
+        }
+
         IEnumerable<string> named = (spec.Nodes ?? []).Union(spec.Prefer ?? []);
         if (named.Except(list.Hosts.Select(host => host.Name)).FirstOrDefault() is { } stranger)
         {
@@ -117,6 +122,37 @@ internal static class ServiceCheck
         ResourceSpec[] resources =
             [.. spec.Resources!.Select((each, at) => ServiceRules.WithTimeouts(each, LongestAdvice(reviews, at)))];
         return (spec with { Resources = resources }, warnings.ToArray(), unique);
+    }
+
+    /// <exception cref="ProblemException">A node of release 0.8.0 may still take part.</exception>
+    public static void RequireLevel(string what, ServiceList list)
+    {
+        if (list.FeatureLevel < FeatureLevels.ServiceCare)
+        {
+            throw new ProblemException(
+                ProblemKinds.WrongState,
+                $"{what} needs feature level {FeatureLevels.ServiceCare}, and 'clusterctl status' shows what that waits for. "
+                    + "Nothing was done.");
+        }
+    }
+
+    /// <summary>Has new resources probed on every node, also outside the service's own.</summary>
+    public static async Task<(string Node, ServiceReview? Found)[]> SearchCopiesAsync(
+        string name, ServiceSpec spec, ServiceList list, ICluster cluster, CancellationToken cancellation)
+    {
+        if (list.Services.Any(each => each.Name == name && ServiceCommands.HasResourcesOf(each, spec)))
+        {
+            return [];
+        }
+
+        // The supervisor of a drained node can't be asked, but it does stop a copy.
+        ServiceHostDocument[] hosts =
+            [.. list.Hosts.Where(host => host.Consents || host.Unavailable == ServiceProjection.Drained)];
+        string text = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
+        ServiceReview?[] answers = await Task.WhenAll(hosts.Select(host => AskAsync(
+            host, $"{ServicePlan.Question}{name} {spec.Nodes?.Contains(host.Name) ?? true} {text}", cluster, cancellation)))
+            .ConfigureAwait(false);
+        return [.. hosts.Select(host => host.Name).Zip(answers)];
     }
 
     /// <summary>A unit or an agent may differ from node to node.</summary>

@@ -44,6 +44,18 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     /// </summary>
     public bool WarrantsFence => _links.Any(link => link.IsBlocked && (link.HasRun || link.HasHung));
 
+    /// <summary>Keeps what is known of the former resources, given each one's former index, or -1 for an added one.</summary>
+    public ResourceChain Extended(int[] origins)
+    {
+        var chain = new ResourceChain(origins.Length, null, mutations);
+        for (int at = 0; at < origins.Length; at++)
+        {
+            chain._links[at] = origins[at] < 0 ? new Link() : _links[origins[at]];
+        }
+
+        return chain;
+    }
+
     public bool IsVerifying(int index) => _links[index].Mark == Mark.Unverified;
 
     public (int Index, ResourceAction Action)? NextProbe() =>

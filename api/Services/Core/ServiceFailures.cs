@@ -5,18 +5,28 @@ namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>
 /// A service's failures on this node. A node that has given up stays out, also after a reboot, until the next round or until the
-/// service has run well elsewhere. So a service that fails everywhere does not circle.
+/// service has run well elsewhere. While no other node is left, it makes single tries, with a growing pause between them.
 /// </summary>
 internal sealed class ServiceFailures(SupervisorMutations mutations)
 {
     private const int MaxDetail = 300;
 
     private static readonly TimeSpan s_forgottenAfter = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_outageOverAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(10);
 
     private ulong _round;
     private MonotonicTime _now;
     private MonotonicTime _failedAt;
     private MonotonicTime? _wellSince;
+    private int _failedTries;
+    private bool _hasTryFailed;
+    private bool _hasSeenOutage;
+
+    /// <summary>From when a try is due until the service has passed its checks, or is released.</summary>
+    public bool IsTrying { get; private set; }
+
+    public bool StaysOut => FailedRound == _round && (!IsTrying || _hasTryFailed);
 
     public ulong FailedRound { get; private set; }
 
@@ -58,10 +68,11 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
         if (_round == 0 && reported is not null)
         {
             (FailedRound, Restarts, Problem, _failedAt) = (reported.FailedRound, reported.Restarts, reported.Problem, now);
+            (IsTrying, _hasTryFailed) = (reported.Retrying == true, reported.Phase != ServicePhase.Running);
         }
         else if (_round != definition.Round || now - _failedAt > s_forgottenAfter)
         {
-            Restarts = 0;
+            (Restarts, _failedTries) = (0, 0);
         }
 
         _round = definition.Round;
@@ -76,15 +87,53 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
         }
     }
 
-    /// <summary>Lets this node take over again. With failback the service would return unasked to where it has failed.</summary>
-    public void Forgive(ServiceDocument service, MonotonicTime now)
+    /// <summary>
+    /// Lets this node take over again. With failback the service would return unasked to where it has failed, so that needs a
+    /// reason: the fault was one of all nodes and has ended, or this node has what the holder lacks.
+    /// </summary>
+    public void Forgive(ServiceDocument service, bool meetsConditions)
     {
+        ServiceSpec spec = service.Definition.Spec;
+        _hasSeenOutage = FailedRound == _round && (_hasSeenOutage || service.State == ServiceState.Failed);
         bool isWell = service.State == ServiceState.Running && FailedRound == _round;
-        _wellSince = isWell ? _wellSince ?? now : null;
-        if (now - _wellSince > s_forgottenAfter && service.Definition.Spec.Failback != true)
+        _wellSince = isWell ? _wellSince ?? _now : null;
+        bool isNeeded = isWell && meetsConditions
+            && ServicePlacement.ReportOf(service, service.Node!)?.Condition.UnmetSince is not null;
+        if ((_now - _wellSince > s_forgottenAfter && spec.Failback != true)
+            || (_now - _wellSince > s_outageOverAfter && spec.Retry != false && (_hasSeenOutage || isNeeded)))
         {
-            FailedRound = 0;
+            (FailedRound, Restarts) = (0, 0);
         }
+    }
+
+    /// <summary>On a node that does not hold the service: decides whether a try is due.</summary>
+    public void ConsiderTry(ServiceDocument service, bool isAble)
+    {
+        TimeSpan pause = s_firstPause * (1 << Math.Min(_failedTries, 2));
+        if (Mutants.IsOn(mutations, SupervisorMutations.RetryWithoutPause))
+        {
+            pause = TimeSpan.Zero;
+        }
+
+        if (Mutants.IsOn(mutations, SupervisorMutations.NeverRetry))
+        {
+            isAble = false;
+        }
+
+        _hasTryFailed = false;
+        IsTrying = isAble && FailedRound == _round && _now >= _failedAt + pause
+            && service is { State: ServiceState.Failed, Node: null, Definition.Spec.Retry: not false };
+    }
+
+    /// <summary>On the holder: ends a try that has succeeded, or that a new round has made an ordinary start.</summary>
+    public void FollowTry(bool hasPassedChecks)
+    {
+        if (IsTrying && !_hasTryFailed && hasPassedChecks)
+        {
+            (FailedRound, Restarts) = (0, 0);
+        }
+
+        IsTrying &= FailedRound == _round;
     }
 
     /// <param name="definition">The service.</param>
@@ -93,7 +142,9 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
     public void Add(ServiceDefinition definition, string problem, bool isFinal)
     {
         (Problem, _failedAt) = (problem, _now);
-        if (isFinal || Restarts >= definition.Spec.Restarts)
+        _failedTries += IsTrying && !_hasTryFailed ? 1 : 0;
+        _hasTryFailed = IsTrying;
+        if (isFinal || FailedRound == definition.Round || Restarts >= definition.Spec.Restarts)
         {
             FailedRound = definition.Round;
         }

@@ -25,14 +25,34 @@ public static class ServicePlacement
             .Select(host => (host, Objection(service, host, reports.GetValueOrDefault(host.Name))));
     }
 
-    /// <summary>The nodes that can start it, best first: a move's target, the preferred ones, then the least busy.</summary>
+    /// <summary>The condition or carrier that a node lacks, to follow the node's name; null if there is none.</summary>
+    public static string? Lack(ServiceCondition condition) =>
+        condition.Unmet is { } names ? $"does not meet the condition {names}"
+        : condition.NoCarrier == true ? "has no carrier for the address"
+        : null;
+
+    /// <summary>The service as a start would leave it: without its failures and its last move.</summary>
+    public static ServiceDocument Afresh(ServiceDocument service) =>
+        service with { Definition = service.Definition with { Round = ulong.MaxValue, MoveTo = null } };
+
+    /// <summary>The nodes that can try a failed service again. The one whose last report is oldest comes first.</summary>
+    public static List<string> RetryOrder(ServiceList list, ServiceDocument service) =>
+        [.. Candidates(list, Afresh(service)).OrderBy(node => ReportOf(service, node)?.Version)];
+
+    /// <summary>
+    /// The nodes that can start it, best first. What counts, in this order: a carrier, being a move's target, a link that has
+    /// settled, the preference, and holding few services.
+    /// </summary>
     public static List<string> Candidates(ServiceList list, ServiceDocument service)
     {
         string? target = PendingMove(service);
+        SortedDictionary<string, ServiceReportDocument> reports = ByNode(service);
         return
         [
             .. Objections(list, service).Where(each => each.Text is null).Select(each => each.Host)
-                .OrderBy(host => host.Name != target)
+                .OrderBy(host => reports[host.Name].Condition.NoCarrier == true)
+                .ThenBy(host => host.Name != target)
+                .ThenBy(host => reports[host.Name].Condition.Settling == true)
                 .ThenBy(host => Preference(service, host.Name))
                 .ThenBy(host => list.Services.Count(other => other.Node == host.Name && other.Name != service.Name))
                 .Select(host => host.Name),
@@ -52,7 +72,8 @@ public static class ServicePlacement
         return CopyBeside(service, holder) is null
             && Candidates(list, service).FirstOrDefault() is { } best
             && (best == PendingMove(service)
-                || (definition.Spec.Failback == true && Preference(service, best) < Preference(service, holder)))
+                || (definition.Spec.Failback == true && Preference(service, best) < Preference(service, holder)
+                    && ReportOf(service, best)?.Condition is { NoCarrier: null, Settling: null }))
             ? best
             : null;
     }
@@ -74,7 +95,8 @@ public static class ServicePlacement
 
     private static string? Objection(ServiceDocument service, ServiceHostDocument host, ServiceReportDocument? report) =>
         HasFailed(service, report) ? $"has failed ({report!.Condition.Problem})"
-        : host.Unavailable ?? (HasChecked(service, report) ? null : "has not checked for a running copy yet");
+        : host.Unavailable ?? (!HasChecked(service, report) ? "has not checked for a running copy yet"
+            : report!.Condition.Unmet is null ? null : Lack(report.Condition));
 
     private static bool HasChecked(ServiceDocument service, ServiceReportDocument? report) =>
         report is { Current: true } && report.Condition.Revision == service.Definition.Revision;

@@ -7,13 +7,14 @@ namespace Cluster.Api.Planning.Supervision;
 /// One service on one node. Two rules keep it from running twice. A release is sent only while every resource is known to be
 /// stopped. A start needs a claim that the log has confirmed to this very process, with no release sent since.
 /// </summary>
-internal sealed class ServiceRunner(SupervisorMutations mutations)
+internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 {
     /// <summary>Each candidate leaves this long to each better one, whose supervisor may hang.</summary>
     private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_stopRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_blockedRetry = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_reportRetry = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_longestTrial = TimeSpan.FromSeconds(10);
 
     private readonly ServiceFailures _failures = new(mutations);
     private readonly StopTimer _stopTimer = new(mutations);
@@ -38,10 +39,12 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
     private bool _hasPassedChecks;
     private int _nextCheck;
     private MonotonicTime? _freeSince;
-    private MonotonicTime _checkAt = MonotonicTime.DistantPast;
+    private MonotonicTime _actedAt = MonotonicTime.DistantPast;
     private MonotonicTime _startAt = MonotonicTime.DistantPast;
     private MonotonicTime _stopAt = MonotonicTime.DistantPast;
     private MonotonicTime _reportAt = MonotonicTime.DistantPast;
+
+    public ConditionWatch Conditions { get; } = new(mutations);
 
     public bool IsActing => _action is not null && _result is null;
 
@@ -69,8 +72,15 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         _isConfirmed &= holds;
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
         _failures.Follow(service.Definition, reported, here.Now);
-        _failures.Forgive(service, here.Now);
+        Conditions.Advance(service, here, effects);
+        _failures.Forgive(service, Conditions.MeetsAll);
         _stopTimer.Advance(here.Now);
+        if (holds && IsLeftAlone(service, here))
+        {
+            StandBack(service, here, effects);
+            return;
+        }
+
         TakeResult(service, here, effects);
         if (_chain is null || _revision != service.Definition.Revision || (holds && !_knowsOfClaim))
         {
@@ -79,16 +89,23 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
                 return;
             }
 
-            // Nothing is known of resources that were changed by force.
-            ServicePhase phase = reported?.Revision == service.Definition.Revision ? reported.Phase : ServicePhase.Starting;
-            _chain = new ResourceChain(service.Definition.Spec.Resources!.Count, holds ? phase : null, mutations);
+            _chain = NextChain(service.Definition, reported, holds);
             (_revision, _knowsOfClaim, _nextCheck) = (service.Definition.Revision, holds, 0);
-            (_isOwnCopy, _runsEverywhere, _stopAt) = (false, false, MonotonicTime.DistantPast);
-            _stopTimer.Reset();
+            _spec = service.Definition.Spec;
         }
 
         ResourceChain chain = _chain;
+        if (holds)
+        {
+            _failures.FollowTry(_hasPassedChecks);
+        }
+        else
+        {
+            _failures.ConsiderTry(service, isAble: chain.IsStopped && !here.HasOlderDaemon);
+        }
+
         bool isWanted = IsWantedHere(service, here, holds);
+        FollowOrders(chain, service, here, isWanted);
         if (_action is null && (chain.NextProbe() ?? NextStep(chain, service, here, isWanted)) is { } step)
         {
             ServiceSpec spec = service.Definition.Spec;
@@ -111,7 +128,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             effects.Orders.Add(order);
         }
 
-        if (chain.IsProbed)
+        if (chain.IsProbed && (holds || Conditions.IsKnown))
         {
             Report(chain, service, here, isWanted, effects);
         }
@@ -170,7 +187,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         _nextCheck = action.Order.Action == ResourceAction.Check && !isStopping ? (action.Index + 1) % chain.Count : 0;
         _hasPassedChecks = action.Order.Action == ResourceAction.Check && !isStopping && !hasFailed
             && (_hasPassedChecks || _nextCheck == 0);
-        _checkAt = _nextCheck > 0 ? here.Now : here.Now + TimeSpan.FromMilliseconds(action.Order.CheckEveryMs);
+        _actedAt = here.Now;
     }
 
     private bool IsWantedHere(ServiceDocument service, Surroundings here, bool holds)
@@ -183,8 +200,10 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
 
         return takesServices
             && service.Definition.Enabled
+            && !IsLeftAlone(service, here)
             && ServicePlacement.Allows(service, here.Host.Name)
-            && _failures.FailedRound != service.Definition.Round
+            && !_failures.StaysOut
+            && !Conditions.Yields
             && (holds ? ServicePlacement.Successor(here.List, service, here.Host.Name) is null : service.Node is null);
     }
 
@@ -198,7 +217,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             return (chain.Healthy, ResourceAction.Start);
         }
 
-        if (here.Now < _stopAt)
+        if (here.Now < _stopAt || IsLeftAlone(service, here))
         {
             return null;
         }
@@ -209,7 +228,13 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             return null;
         }
 
-        bool isToRun = holds && isWanted && !IsCutOff(service.Definition.Spec, here);
+        bool isToRun = holds && isWanted && !IsCutOff(service.Definition.Spec, here) && !OwesRestart(service);
+        if (isToRun && _heldRound < _revision && chain.Healthy < chain.Count)
+        {
+            // Nothing may start before the other nodes have probed, so nothing is stopped to make way for a start.
+            return null;
+        }
+
         if (chain.NextStop(isToRun ? chain.Healthy : 0) is { } stop)
         {
             return stop;
@@ -217,7 +242,9 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
 
         if (isToRun && chain.Healthy == chain.Count)
         {
-            return here.Now >= _checkAt ? (_nextCheck, ResourceAction.Check) : null;
+            TimeSpan pause = TimeSpan.FromMilliseconds(service.Definition.Spec.CheckEveryMs ?? 0);
+            pause = _failures.IsTrying && pause > s_longestTrial ? s_longestTrial : pause;
+            return _nextCheck > 0 || here.Now >= _actedAt + pause ? (_nextCheck, ResourceAction.Check) : null;
         }
 
         bool isConfirmed = _isConfirmed;
@@ -226,7 +253,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             isConfirmed = true;
         }
 
-        bool mayStart = isToRun && isConfirmed && here.WithoutLease is null && here.Now >= _startAt
+        bool mayStart = isToRun && isConfirmed && here.WithoutLease is null && (here.Now >= _startAt || _failures.IsTrying)
             && service.State != ServiceState.AwaitsFencing
             && ServicePlacement.CopyBeside(service, here.Host.Name) is null;
         return mayStart ? (chain.Healthy, ResourceAction.Start) : null;
@@ -256,11 +283,15 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             return !awaitsChecks && !chain.IsBlocked;
         }
 
-        int rank = ServicePlacement.CopyBeside(service, here.Host.Name) is null
-            ? ServicePlacement.Candidates(here.List, service).IndexOf(here.Host.Name)
-            : -1;
+        List<string> nodes = _failures.IsTrying
+            ? ServicePlacement.RetryOrder(here.List, service)
+            : ServicePlacement.Candidates(here.List, service);
+        bool mayClaim = ServicePlacement.CopyBeside(service, here.Host.Name) is null && !Conditions.BarsStart;
+        int rank = mayClaim ? nodes.IndexOf(here.Host.Name) : -1;
         _freeSince = rank < 0 ? null : _freeSince ?? here.Now;
-        return _freeSince is { } since && here.Now >= since + (s_turn * rank);
+
+        // However many nodes there are, two tries are a turn apart.
+        return _freeSince is { } since && here.Now >= since + (s_turn * (_failures.IsTrying ? rank + 1 : rank));
     }
 
     /// <summary>While another node has a copy too, the end of this one would not let the service start anywhere.</summary>
@@ -283,12 +314,12 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         ServicePhase phase = chain.IsBlocked ? ServicePhase.Blocked
             : !keeps ? (chain.IsStopped && _action is null ? ServicePhase.Stopped : ServicePhase.Found)
             : !isWanted ? ServicePhase.Stopping
-            : chain.Healthy == chain.Count ? ServicePhase.Running
+            : chain.Healthy == chain.Count && !OwesRestart(service) ? ServicePhase.Running
             : ServicePhase.Starting;
         if (phase != _loggedPhase)
         {
             _loggedPhase = phase;
-            effects.Notes.Add($"{service.Name}: {Describe(phase)}");
+            effects.Notes.Add($"{service.Name}: {(claims && _failures.IsTrying ? "is tried again" : Describe(phase))}");
         }
 
         // An older daemon drops the mark, which must not make the report repeat.
@@ -299,16 +330,37 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             Phase = phase,
             Unchecked = phase == ServicePhase.Running && !isChecked ? true : null,
             Revision = _revision,
-            HeldRound = claims ? service.Definition.Round : _heldRound,
+            HeldRound = claims ? Math.Max(service.Definition.Round, _revision) : _heldRound,
             FailedRound = _failures.FailedRound,
             Restarts = keeps ? _failures.Restarts : 0,
             Problem = _failures.Problem,
+            Retrying = keeps && _failures.IsTrying ? true : null,
+            Restarted = keeps && _restarted > 0 ? _restarted : null,
         };
-        bool fences = _asksForFence && holds && chain.WarrantsFence && !IsFenceUseless(service, here)
+        condition = Conditions.AddTo(condition, here.Now);
+
+        // A service that is down anyway must not cost a machine at each try.
+        bool isTry = _failures.IsTrying;
+        if (Mutants.IsOn(mutations, SupervisorMutations.FenceForRetry))
+        {
+            isTry = false;
+        }
+
+        bool fences = _asksForFence && holds && !isTry && chain.WarrantsFence && !IsFenceUseless(service, here)
             && service.Definition.Spec.OnStopFailure != StopFailurePolicy.Block;
         bool isKnown = _hasReported && last is { Current: true } && last.Condition == condition
             && keeps == holds && keeps == _isConfirmed && !fences;
-        if (isKnown || _request is not null || here.Now < _reportAt || here.WithoutLease is not null)
+        if (!isKnown)
+        {
+            Send(condition, keeps, fences, service, here, effects);
+        }
+    }
+
+    private void Send(
+        ServiceCondition condition, bool keeps, bool fences, ServiceDocument service, Surroundings here,
+        SupervisorEffects effects)
+    {
+        if (_request is not null || here.Now < _reportAt || here.WithoutLease is not null)
         {
             return;
         }
@@ -319,7 +371,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         _request = new ServiceReportRequest
         {
             Incarnation = here.Host.Incarnation,
-            BasedOn = last?.Version ?? 0,
+            BasedOn = ServicePlacement.ReportOf(service, here.Host.Name)?.Version ?? 0,
             ServiceVersion = service.Version,
             Holds = keeps,
             Fence = fences,

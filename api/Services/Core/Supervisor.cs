@@ -24,6 +24,9 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
     /// <summary>Whether it offers its node for services, by joining the supervisors' group.</summary>
     public bool TakesServices => !_isLeaving && _view is { Host.TakesServices: true };
 
+    /// <summary>Whether a service should leave this node as soon as another one reports that it can take it.</summary>
+    public bool AwaitsOffer => _runners.Values.Any(runner => runner.Conditions.AwaitsOffer);
+
     /// <summary>Takes what the daemon has answered.</summary>
     /// <param name="list">The services.</param>
     /// <param name="incarnation">The node's own. A daemon that replays its log shows former ones and their claims.</param>
@@ -41,6 +44,9 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
     public void Leave() => _isLeaving = true;
 
     public void Finished(string service, ResourceResult result) => _runners[service].Finished(result);
+
+    public void Checked(ConditionOrder order, bool hasPassed) =>
+        _runners.GetValueOrDefault(order.Service)?.Conditions.Checked(order, hasPassed);
 
     /// <summary>Takes the answer to a report.</summary>
     /// <param name="service">The service.</param>

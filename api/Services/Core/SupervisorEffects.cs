@@ -8,6 +8,9 @@ public sealed class SupervisorEffects
     /// <summary>Each is answered by <see cref="Supervisor.Finished"/>.</summary>
     public List<ResourceOrder> Orders { get; } = [];
 
+    /// <summary>Each is answered by <see cref="Supervisor.Checked"/>.</summary>
+    public List<ConditionOrder> Conditions { get; } = [];
+
     /// <summary>Each is answered by <see cref="Supervisor.Reported"/>.</summary>
     public List<(string Service, ServiceReportRequest Request)> Reports { get; } = [];
 

@@ -21,4 +21,12 @@ public enum SupervisorMutations
     FenceForUncalledStop = 1 << 13,
     CountPauseAgainstStop = 1 << 14,
     FenceForWhatRunsEverywhere = 1 << 15,
+    NeverRetry = 1 << 20,
+    RetryWithoutPause = 1 << 21,
+    FenceForRetry = 1 << 22,
+    YieldWithoutOffer = 1 << 23,
+    StayWithoutCarrier = 1 << 24,
+    FailBackToFlappingLink = 1 << 25,
+    ActWhileUnmanaged = 1 << 26,
+    StartAddedUnprobed = 1 << 27,
 }

@@ -10,4 +10,8 @@ namespace Cluster.Api.Planning.Supervision;
 /// <param name="WithoutLease">For how long the node has had no lease; null while it has one.</param>
 /// <param name="IsLeaving">Whether the supervisor stops for good.</param>
 internal sealed record Surroundings(
-    ServiceList List, ServiceHostDocument Host, MonotonicTime Now, TimeSpan? WithoutLease, bool IsLeaving);
+    ServiceList List, ServiceHostDocument Host, MonotonicTime Now, TimeSpan? WithoutLease, bool IsLeaving)
+{
+    /// <summary>A daemon of release 0.8.0 drops what a report says of retries and conditions.</summary>
+    public bool HasOlderDaemon => List.FeatureLevel is null;
+}

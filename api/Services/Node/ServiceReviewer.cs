@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Xml;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Fencing;
@@ -29,7 +30,9 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         MonotonicTime began = BootTime.Now;
         try
         {
-            return Review(question, began + s_validationTime);
+            return question.StartsWith(ServicePlan.Question, StringComparison.Ordinal)
+                ? CopySearch.Answer(question, programs)
+                : Review(question, began + s_validationTime);
         }
         finally
         {
@@ -46,14 +49,15 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
 
     private string Review(string question, MonotonicTime deadline)
     {
-        ResourceSpec[] resources = [.. JsonSerializer.Deserialize(question, ApiJson.Default.ServiceSpec)?.Resources ?? []];
+        ServiceSpec? spec = JsonSerializer.Deserialize(question, ApiJson.Default.ServiceSpec);
+        ResourceSpec[] resources = [.. spec?.Resources ?? []];
 
         // The client library calls this on the thread pool, and has no asynchronous form.
         ServiceReview[] parts =
             Task.WhenAll(resources.Select((each, at) => ReviewAsync(each, resources[..at], deadline))).GetAwaiter().GetResult();
         var review = new ServiceReview(
             [.. parts.SelectMany(part => part.Errors)],
-            [.. parts.SelectMany(part => part.Warnings)],
+            [.. parts.SelectMany(part => part.Warnings), .. (spec?.Conditions ?? []).SelectMany(ConditionChecker.WarningsOf)],
             [.. parts.SelectMany(part => part.Resources)])
         {
             Unique = [.. parts.SelectMany(part => part.Unique ?? []).Distinct()],

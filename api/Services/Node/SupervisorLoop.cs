@@ -11,8 +11,8 @@ namespace Cluster.Api.Cli.Supervision;
 
 /// <summary>The shell of <see cref="Supervisor"/>. Other threads only post inputs, and one loop applies them.</summary>
 internal sealed class SupervisorLoop(
-    ApiClient api, IMembershipClient cluster, ResourceRunner runner, Presence presence, Action<string, string>? notifySystemd,
-    TextWriter log)
+    ApiClient api, IMembershipClient cluster, ResourceRunner runner, ConditionChecker conditions, Presence presence,
+    Action<string, string>? notifySystemd, TextWriter log)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
 
@@ -88,7 +88,9 @@ internal sealed class SupervisorLoop(
         SupervisorEffects effects = _core.Advance(now, cluster.Lease.IsHeld);
         effects.Notes.ForEach(note => log.WriteLine(Words.Safe(note)));
         effects.Orders.ForEach(order => Watch(Task.Run(() => ActAsync(order))));
+        effects.Conditions.ForEach(order => Watch(Task.Run(() => CheckAsync(order))));
         effects.Reports.ForEach(report => Watch(ReportAsync(report.Service, report.Request)));
+        _readAt = _core.AwaitsOffer ? MonotonicTime.Min(_readAt, now + (s_tick / 2)) : _readAt;
         if (!_isReading && now >= _readAt)
         {
             (_isReading, _readAt) = (true, now + s_poll);
@@ -139,6 +141,12 @@ internal sealed class SupervisorLoop(
     {
         ResourceResult result = await runner.RunAsync(order).ConfigureAwait(false);
         Post(() => _core.Finished(order.Service, result));
+    }
+
+    private async Task CheckAsync(ConditionOrder order)
+    {
+        bool hasPassed = await conditions.PassesAsync(order).ConfigureAwait(false);
+        Post(() => _core.Checked(order, hasPassed));
     }
 
     private async Task ReadAsync()

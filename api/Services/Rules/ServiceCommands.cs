@@ -7,9 +7,10 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>The log's commands for services. Their values are the API's documents, as JSON.</summary>
 public static class ServiceCommands
 {
-    /// <summary>Defines or changes a service, which begins a round.</summary>
+    /// <summary>Defines or changes a service.</summary>
     /// <returns>Null if it is defined like this already.</returns>
-    public static Command? Define(ServiceList list, string name, ServiceSpec spec, string who, bool isForced)
+    public static Command? Define(
+        ServiceList list, string name, ServiceSpec spec, string who, bool isForced, bool isStopped = false)
     {
         ServiceDocument? present = list.Services.FirstOrDefault(each => each.Name == name);
         if (present is not null && Text(present.Definition.Spec) == Text(spec))
@@ -17,31 +18,45 @@ public static class ServiceCommands
             return null;
         }
 
-        ServiceDefinition? same = present is not null && HasResourcesOf(present, spec) ? present.Definition : null;
-        var definition = new ServiceDefinition
+        ulong next = NextRound(list);
+        if (present is null)
         {
-            Spec = spec,
-            Enabled = present?.Definition.Enabled ?? true,
-            Round = NextRound(list),
-            Revision = same?.Revision ?? NextRound(list),
-        };
+            return Write(name, 0, new() { Spec = spec, Enabled = !isStopped, Round = next, Revision = next }, who);
+        }
 
-        // Advised timeouts can change while the file does not. A new round would then make the service fail back.
-        if (same is not null && present is { State: ServiceState.Running } && spec.Failback == true
-            && Text(same.Spec with { Resources = spec.Resources }) == Text(spec))
+        ServiceDefinition former = present.Definition;
+        bool isSame = HasResourcesOf(present, spec);
+        bool keepsAll = isSame
+            || (list.FeatureLevel >= Membership.FeatureLevels.ServiceCare && Extends(former.Spec, spec));
+        ServiceDefinition definition = former with { Spec = spec, Revision = isSame ? former.Revision : next };
+
+        // A new round forgets the last move and the failures, so the service might fail back.
+        if (!keepsAll || present.State == ServiceState.Failed || former.Spec.Failback != spec.Failback
+            || !(former.Spec.Prefer ?? []).SequenceEqual(spec.Prefer ?? []))
         {
-            definition = same with { Spec = spec };
+            definition = definition with { Round = next, MoveTo = null };
         }
 
         // Only the resources that were started can be relied on to stop what they started.
-        Command command = Write(name, present?.Version ?? 0, definition, who);
-        command.ServiceWrite.OnlyIfFree = present is not null && same is null && !isForced;
+        Command command = Write(name, present.Version, definition, who);
+        command.ServiceWrite.OnlyIfFree = !keepsAll && !isForced;
         return command;
     }
 
     /// <summary>Timeouts do not count.</summary>
     public static bool HasResourcesOf(ServiceDocument service, ServiceSpec spec) =>
-        Identity(service.Definition.Spec) == Identity(spec);
+        service.Definition.Spec.Resources!.Select(Identity).SequenceEqual(spec.Resources!.Select(Identity));
+
+    /// <summary>For each resource of <paramref name="spec"/>, its former index; -1 if it is new or changed.</summary>
+    public static int[] Origins(ServiceSpec? former, ServiceSpec spec)
+    {
+        List<string> known = [.. (former?.Resources ?? []).Select(Identity)];
+        return [.. spec.Resources!.Select(each => known.IndexOf(Identity(each)))];
+    }
+
+    /// <summary>Whether resources were added, and the former ones are unchanged and in their order.</summary>
+    public static bool Extends(ServiceSpec former, ServiceSpec spec) => spec.Resources!.Count > former.Resources!.Count
+        && Origins(former, spec).Where(at => at >= 0).SequenceEqual(Enumerable.Range(0, former.Resources.Count));
 
     /// <summary>Begins a round in which the service is to run, on <paramref name="target"/> if one is given.</summary>
     public static Command Start(ServiceList list, ServiceDocument service, string? target, string who) => Write(
@@ -49,6 +64,19 @@ public static class ServiceCommands
 
     public static Command Stop(ServiceDocument service, string who) =>
         Write(service.Name, service.Version, service.Definition with { Enabled = false, MoveTo = null }, who);
+
+    public static Command Restart(ServiceList list, ServiceDocument service, string who) =>
+        Write(service.Name, service.Version, service.Definition with { Restart = NextRound(list) }, who);
+
+    public static Command Unmanage(ServiceDocument service, string who) =>
+        Write(service.Name, service.Version, service.Definition with { Unmanaged = true }, who);
+
+    /// <summary>The operator may have started or stopped anything anywhere, so all nodes probe again.</summary>
+    public static Command Manage(ServiceList list, ServiceDocument service, string who)
+    {
+        ulong revision = service.Definition.Unmanaged == true ? NextRound(list) : service.Definition.Revision;
+        return Write(service.Name, service.Version, service.Definition with { Unmanaged = null, Revision = revision }, who);
+    }
 
     public static Command Remove(ServiceDocument service, string who) =>
         new() { ServiceWrite = new() { Name = service.Name, BasedOn = service.Version, Who = who } };
@@ -86,11 +114,6 @@ public static class ServiceCommands
 
     private static string Text(ServiceSpec spec) => JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
 
-    private static string Identity(ServiceSpec spec) => Text(new ServiceSpec
-    {
-        Resources =
-        [
-            .. spec.Resources!.Select(each => each with { StartTimeoutMs = null, StopTimeoutMs = null, CheckTimeoutMs = null }),
-        ],
-    });
+    private static string Identity(ResourceSpec resource) => JsonSerializer.Serialize(
+        resource with { StartTimeoutMs = null, StopTimeoutMs = null, CheckTimeoutMs = null }, ApiJson.Default.ResourceSpec);
 }

@@ -13,6 +13,9 @@ public static class ServiceProjection
     /// <summary>Why an arbiter is unavailable.</summary>
     public const string Arbiter = "is an arbiter";
 
+    /// <summary>Why a drained node is unavailable.</summary>
+    public const string Drained = "is drained";
+
     public static ServiceList Of(ClusterState state, string answeredBy) => Copy(state, answeredBy).Value;
 
     /// <summary>Only copies. The first reader of the value parses and judges, on any thread and without the state.</summary>
@@ -29,10 +32,11 @@ public static class ServiceProjection
         ];
         Func<ServiceDocument?>[] copies = [.. state.Services.Select(saved => Service(saved, state, hosts))];
         ulong index = state.AppliedIndex.Value;
+        uint level = state.FeatureLevel;
         return new(() =>
         {
             var list = new ServiceList(answeredBy, index, [.. copies.Select(parse => parse()).OfType<ServiceDocument>()], hosts);
-            return list with { Services = [.. list.Services.Select(service => Judged(service, list))] };
+            return list with { FeatureLevel = level, Services = [.. list.Services.Select(service => Judged(service, list))] };
         });
     }
 
@@ -52,7 +56,7 @@ public static class ServiceProjection
             {
                 { State: not NodeLifeState.Up } => "is not up",
                 { IsArbiter: true } => Arbiter,
-                { IsDraining: true } => "is drained",
+                { IsDraining: true } => Drained,
                 { IsSuspect: true } => "is suspect",
                 { AwaitsUnfencing: true } => "is not unfenced yet",
                 _ when hasOperation && state.OpenOperation(node.Id, node.Incarnation) is not null => "is being fenced",
@@ -124,12 +128,12 @@ public static class ServiceProjection
         string? copy = ServicePlacement.CopyBeside(service, service.Node) is { } node ? $"a copy may run on {node}" : null;
         if (service.Node is { } holder)
         {
-            return ServicePlacement.ReportOf(service, holder)?.Condition.Phase switch
-            {
-                ServicePhase.Running => (ServiceState.Running, null),
-                ServicePhase.Stopping => (ServiceState.Stopping, null),
-                _ => (ServiceState.Starting, copy),
-            };
+            return StateOn(holder, service, list, copy);
+        }
+
+        if (service.Definition.Unmanaged == true)
+        {
+            return (ServiceState.Unmanaged, "no node holds it, and none will start it");
         }
 
         if (!service.Definition.Enabled)
@@ -149,10 +153,34 @@ public static class ServiceProjection
 
         bool hasFailed = service.Reports.Any(
             report => ServicePlacement.HasFailed(service, report) && ServicePlacement.Allows(service, report.Node));
-        string reasons = LargeCluster.Names(
-            [.. ServicePlacement.Objections(list, service).Select(each => $"{each.Host.Name} {each.Text}")], "; ");
-        return (hasFailed ? ServiceState.Failed : ServiceState.Pending, $"no node can run it: {reasons}");
+        return (hasFailed ? ServiceState.Failed : ServiceState.Pending, $"no node can run it: {Reasons(service, list)}");
     }
+
+    private static (ServiceState State, string? Detail) StateOn(
+        string holder, ServiceDocument service, ServiceList list, string? copy)
+    {
+        ServiceDefinition wish = service.Definition;
+        ServiceReportDocument? report = ServicePlacement.ReportOf(service, holder);
+        bool hasRevision = report?.Condition.Revision == wish.Revision;
+        string? silent = ServicePlacement.Unchecked(list, service);
+        return report?.Condition switch
+        {
+            { Unmanaged: true } when wish.Unmanaged == true && hasRevision => (ServiceState.Unmanaged, null),
+            { Retrying: true } when wish.Enabled && ServicePlacement.HasFailed(service, report) =>
+                (ServiceState.Failed, $"{holder} is trying it again: {Reasons(service, list)}"),
+            { Phase: ServicePhase.Running } own when hasRevision && own.Restarted == wish.Restart => (
+                ServiceState.Running,
+                ServicePlacement.Lack(own) is { } lack ? $"{holder} {lack}; it stays until another node can take it" : null),
+            { Phase: ServicePhase.Stopping } => (ServiceState.Stopping, null),
+            _ => (ServiceState.Starting, copy ?? (silent is null ? null : $"{silent} has not checked for a running copy yet")),
+        };
+    }
+
+    private static string Reasons(ServiceDocument service, ServiceList list) => LargeCluster.Names(
+        [.. from each in ServicePlacement.Objections(list, service)
+            where each.Text is not null
+            select $"{each.Host.Name} {each.Text}"],
+        "; ");
 
     // A value that this release can't read hides its service, which then keeps its claim and is left alone.
     private static T? Read<T>(string value, JsonTypeInfo<T> type)

@@ -66,6 +66,12 @@ public static class ServiceRules
         OnStopFailure = spec.OnStopFailure ?? StopFailurePolicy.Fence,
         NoQuorum = spec.NoQuorum ?? ServiceQuorumPolicy.Keep,
         NoQuorumStopAfterMs = spec.NoQuorum == ServiceQuorumPolicy.Stop ? spec.NoQuorumStopAfterMs ?? 30_000 : null,
+
+        // Release 0.8.0 can't read a service that has one of these keys.
+        Retry = spec.Retry == false ? false : null,
+        FollowCarrier = spec.FollowCarrier == false ? false : null,
+        Conditions = spec.Conditions is { Count: > 0 } ? spec.Conditions.Select(ConditionRules.Normalized).ToArray() : null,
+        Stopped = null,
     };
 
     /// <summary>Fills in the timeouts that are not given. The last defaults outlast those of systemd's units.</summary>
@@ -100,6 +106,11 @@ public static class ServiceRules
         if (spec.Failback == true && prefer.Count == 0)
         {
             yield return ("failback", "needs 'prefer', the nodes to move back to");
+        }
+
+        foreach (string problem in ConditionRules.Faults(spec.Conditions ?? []))
+        {
+            yield return ("conditions", problem);
         }
 
         if (spec.Restarts is < 0 or > MaxRestarts)
@@ -170,8 +181,11 @@ public static class ServiceRules
     private static string NameOf(ResourceSpec resource)
     {
         string source = resource.Agent?.Split(':')[^1] ?? resource.Unit?.Split('.')[0] ?? "command";
-        return resource.Name ?? string.Concat(source.Take(48).Select(each => char.IsAsciiLetterOrDigit(each) ? each : '-'));
+        return resource.Name ?? AsName(source);
     }
+
+    internal static string AsName(string source) =>
+        string.Concat(source.Take(48).Select(each => char.IsAsciiLetterOrDigit(each) ? each : '-'));
 
     private static SortedDictionary<string, string>? Sorted(IReadOnlyDictionary<string, string>? map) =>
         map is { Count: > 0 } ? new SortedDictionary<string, string>(map.ToDictionary(), StringComparer.Ordinal) : null;
@@ -179,9 +193,9 @@ public static class ServiceRules
     private static bool AreNodes(IReadOnlyList<string> names) =>
         names.All(name => name is not null && NodeRules.IsNodeName(name)) && names.Distinct().Count() == names.Count;
 
-    private static bool IsFileName(string name) => IsWord(name, "._-");
+    internal static bool IsFileName(string name) => IsWord(name, "._-");
 
-    private static bool IsUnit(string name) => IsWord(name, "._-:@\\");
+    internal static bool IsUnit(string name) => IsWord(name, "._-:@\\");
 
     private static bool IsWord(string name, string others) =>
         name.Length is > 0 and < 256
@@ -191,7 +205,7 @@ public static class ServiceRules
     private static bool IsVariable(string name) =>
         name.Length > 0 && !char.IsAsciiDigit(name[0]) && name.All(each => char.IsAsciiLetterOrDigit(each) || each == '_');
 
-    private static bool IsCommand(IReadOnlyList<string>? words) => words is [['/', ..], ..] && words.All(IsText);
+    internal static bool IsCommand(IReadOnlyList<string>? words) => words is [['/', ..], ..] && words.All(IsText);
 
     private static bool IsText(string? text) => text is not null && !text.Contains('\0', StringComparison.Ordinal);
 }

@@ -48,6 +48,7 @@ internal static partial class ServiceTexts
         + "|Exiting: (the services keep running|no service runs on this node)"
         + "|Exiting, although this node may still hold services; they move only once it is fenced or rebooted"
         + $"|{Name}: (is (starting|running|stopping|stopped on this node)|can't be stopped"
+        + $"|is unmanaged|is tried again|this node (meets|does not meet) the condition {Name}"
         + $"|may be running, although this node does not hold it|{Failure}(:{ExitCode})?)"
         + $@"|{Name}\.{Name}:(?= ))",
         Options)]

@@ -7,7 +7,7 @@ namespace Cluster.Api.Server.Cluster;
 internal static class ServiceAdvice
 {
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => (view.Services ?? [])
-        .SelectMany(service => new[] { HeldUp(service), Failures(service), Unsupervised(service) })
+        .SelectMany(service => new[] { HeldUp(service), Failures(service), Standbys(service), Unsupervised(service) })
         .OfType<AttentionDocument>();
 
     private static AttentionDocument? HeldUp(ServiceDocument service) => service.State switch
@@ -23,7 +23,21 @@ internal static class ServiceAdvice
             service.Name,
             $"service {service.Name} has failed, and is stopped",
             service.Detail,
-            $"fix the cause, then: clusterctl service start {service.Name}"),
+            service.Definition.Spec.Retry == false
+                ? $"fix the cause, then: clusterctl service start {service.Name}"
+                : $"fix the cause; it is tried again within a minute, or at once with: clusterctl service start {service.Name}"),
+        ServiceState.Unmanaged => Advice.Warning(
+            AttentionCauses.ServiceUnmanaged,
+            service.Name,
+            $"service {service.Name} is unmanaged",
+            service.Detail ?? "it is not checked, does not fail over, and holds up a drain or shutdown of its node",
+            $"when your work is done, run: clusterctl service manage {service.Name}"),
+        ServiceState.Running when service.Detail is not null => Advice.Serious(
+            AttentionCauses.ServiceUnmet,
+            service.Name,
+            $"service {service.Name} runs where its clients may not reach it",
+            service.Detail,
+            "restore the link or the condition on one of its nodes"),
         ServiceState.AwaitsFencing => Advice.Serious(
             AttentionCauses.ServiceWaiting,
             service.Name,
@@ -48,6 +62,18 @@ internal static class ServiceAdvice
             $"service {service.Name} has failed on {Advice.Few([.. failed.Select(report => report.Node)])}",
             failed[0].Condition.Problem,
             $"fix the cause, then allow it there again: clusterctl service start {service.Name}");
+    }
+
+    private static AttentionDocument? Standbys(ServiceDocument service)
+    {
+        ServiceReportDocument[] unfit =
+            [.. service.Reports.Where(report => report.Current && ServicePlacement.Lack(report.Condition) is not null)];
+        return unfit.Length == 0 || service is not { State: ServiceState.Running, Detail: null } ? null : Advice.Warning(
+            AttentionCauses.ServiceUnmet,
+            service.Name,
+            $"service {service.Name} would not work on {Advice.Few([.. unfit.Select(report => report.Node)])}",
+            $"{unfit[0].Node} {ServicePlacement.Lack(unfit[0].Condition)}",
+            "restore the link or the condition there, or leave the node out of the service's 'nodes'");
     }
 
     private static AttentionDocument? Unsupervised(ServiceDocument service) =>

@@ -40,7 +40,8 @@ internal static class ServiceEndpoints
             .WithName("putService").WithTags("services")
             .WithSummary("Define or change a service")
             .WithDescription("The supervisor of each node that may run it validates it against the agents' metadata. A new "
-                + "service starts at once, as root. Its resources can be changed only while it is stopped, or with 'force'.")
+                + "service starts at once, as root. Resources can be added at any time, but changed or removed only while it is "
+                + "stopped, or with 'force'. The answer lists what the nodes will stop, start or move.")
             .Accepts<ServiceRequest>("application/json")
             .Submits(ProblemKinds.InvalidService, ProblemKinds.Conflict);
         routes.MapDelete("/v1/services/{name}", RemoveAsync)
@@ -62,6 +63,21 @@ internal static class ServiceEndpoints
             .WithName("moveService")
             .WithSummary("Move a service to another node")
             .WithDescription("It stops and starts there, once: no constraint is left behind. Its failures are forgotten.")
+            .IsOrder();
+        routes.MapPost("/v1/services/{name}/restart", RestartAsync)
+            .WithName("restartService")
+            .WithSummary("Restart a service on its node")
+            .WithDescription("Its resources stop and start again, while the node keeps its claim. It must be running.")
+            .IsOrder();
+        routes.MapPost("/v1/services/{name}/unmanage", UnmanageAsync)
+            .WithName("unmanageService")
+            .WithSummary("Leave a service unmanaged")
+            .WithDescription("Once its state is 'unmanaged', no node checks, starts or stops it. Its node keeps the claim.")
+            .IsOrder();
+        routes.MapPost("/v1/services/{name}/manage", ManageAsync)
+            .WithName("manageService")
+            .WithSummary("Hand an unmanaged service back")
+            .WithDescription("All nodes probe it. Its node adopts what runs there, and starts the rest.")
             .IsOrder();
         routes.MapPut("/v1/services/{name}/report", ReportAsync)
             .WithName("reportService").WithTags("services")
@@ -103,14 +119,16 @@ internal static class ServiceEndpoints
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
         (ServiceSpec spec, string[] warnings, UniqueParameter[] unique) = await ServiceCheck
             .ReviewAsync(name, wanted, body.Force == true, list, writer.After, cancellation).ConfigureAwait(false);
+        var copies = await ServiceCheck.SearchCopiesAsync(name, spec, list, writer.After, cancellation).ConfigureAwait(false);
         bool isNew = list.Services.All(each => each.Name != name);
-        Command? command = ServiceCommands.Define(list, name, spec, who, body.Force == true);
+        Command? command = ServiceCommands.Define(list, name, spec, who, body.Force == true, body.Service is { Stopped: true });
         ServiceDocument after = command is null
             ? Find(name, list)
             : await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false);
         var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings)
         {
             Unique = unique.Length == 0 ? null : unique,
+            Plan = command is null ? null : ServicePlan.Of(list, after, copies),
         };
         return isNew ? TypedResults.Created(after.Url, answer) : TypedResults.Ok(answer);
     }
@@ -139,6 +157,18 @@ internal static class ServiceEndpoints
     private static Task<Ok<ServiceDocument>> MoveAsync(
         [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation) =>
         OrderAsync(Order.Moving, name, request, writer, cancellation);
+
+    private static Task<Ok<ServiceDocument>> RestartAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation) =>
+        OrderAsync(Order.Restarting, name, request, writer, cancellation);
+
+    private static Task<Ok<ServiceDocument>> UnmanageAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation) =>
+        OrderAsync(Order.Unmanaging, name, request, writer, cancellation);
+
+    private static Task<Ok<ServiceDocument>> ManageAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation) =>
+        OrderAsync(Order.Managing, name, request, writer, cancellation);
 
     private static async Task<Ok<ServiceList>> ReportAsync(
         [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
@@ -171,28 +201,50 @@ internal static class ServiceEndpoints
         string what = $"{order} service {Problems.Shown(name)}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
         ServiceDocument service = Find(name, list);
-        Command command = order == Order.Stopping
-            ? ServiceCommands.Stop(service, who)
-            : ServiceCommands.Start(list, service, order == Order.Moving ? TargetOf(service, body.Node, list) : null, who);
+        if (order is Order.Restarting or Order.Unmanaging)
+        {
+            ServiceCheck.RequireLevel(what, list);
+        }
+
+        Command command = order switch
+        {
+            Order.Unmanaging => ServiceCommands.Unmanage(service, who),
+            Order.Managing => ServiceCommands.Manage(list, service, who),
+            _ when service.Definition.Unmanaged == true => throw new ProblemException(
+                ProblemKinds.WrongState,
+                $"Service {name} is unmanaged. Nothing was done. Hand it back first with 'clusterctl service manage {name}'."),
+            Order.Restarting when service is not { State: ServiceState.Running, Definition.Enabled: true }
+                || ServicePlacement.CopyBeside(service, service.Node) is not null => throw new ProblemException(
+                ProblemKinds.WrongState,
+                $"Service {name} can be restarted only while it runs on one node. Nothing was done. 'clusterctl service list' "
+                    + $"shows its state, and 'clusterctl service start {name}' starts it."),
+            Order.Restarting => ServiceCommands.Restart(list, service, who),
+            Order.Stopping => ServiceCommands.Stop(service, who),
+            _ => ServiceCommands.Start(list, service, order == Order.Moving ? TargetOf(service, body.Node, list) : null, who),
+        };
         return TypedResults.Ok(await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false));
     }
 
     /// <summary>A node on which the service has failed is taken only if it is named, or no other is left.</summary>
     private static string TargetOf(ServiceDocument service, string? named, ServiceList list)
     {
-        ServiceDocument next = service with { Definition = service.Definition with { Round = ulong.MaxValue, MoveTo = null } };
+        ServiceDocument next = ServicePlacement.Afresh(service);
         string? target = named ?? ServicePlacement.Candidates(list, service).Concat(ServicePlacement.Candidates(list, next))
             .FirstOrDefault(node => node != service.Node);
         ServiceHostDocument? host = list.Hosts.FirstOrDefault(each => each.Name == target);
         string? obstacle = target is null ? "no other node can run it"
             : host is null ? $"there is no node {Problems.Shown(target)}"
             : ServicePlacement.Objection(next, host) is { } objection ? $"{host.Name} {objection}"
+            : !HasCarrier(host.Name) && ServicePlacement.Candidates(list, next).Exists(HasCarrier)
+                ? $"{host.Name} has no carrier for the address"
             : service.Reports.FirstOrDefault(report => report.Node != service.Node
                 && report is { Current: true, Condition.Phase: ServicePhase.Blocked }) is { } blocked
                 ? $"a copy on {blocked.Node} must be stopped first ({blocked.Condition.Problem})"
             : null;
         return obstacle is null ? target! : throw new ProblemException(
             ProblemKinds.WrongState, $"Service {service.Name} can't be moved: {obstacle}. Nothing was done.");
+
+        bool HasCarrier(string name) => ServicePlacement.ReportOf(service, name)?.Condition.NoCarrier != true;
     }
 
     private static async Task<ServiceList> ReadNewestAsync(
@@ -219,5 +271,8 @@ internal static class ServiceEndpoints
         Starting,
         Stopping,
         Moving,
+        Restarting,
+        Unmanaging,
+        Managing,
     }
 }

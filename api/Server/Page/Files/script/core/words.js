@@ -37,6 +37,7 @@ export const serviceStates = {
   'awaits-fencing': { word: 'Awaits fencing', tone: 'bad' },
   blocked: { word: 'Blocked', tone: 'bad' },
   failed: { word: 'Failed', tone: 'bad' },
+  unmanaged: { word: 'Unmanaged', tone: 'warn' },
 };
 
 export const readiness = {

@@ -11,6 +11,9 @@ export const startService = (state, service) => order(state, service, 'Start',
 export const stopService = (state, service) => order(state, service, 'Stop',
   'Its resources stop in reverse order. It then runs on no node until it is started or moved.');
 
+export const manageService = (state, service) => order(state, service, 'Manage',
+  'Make sure that the work on it is done. Its node adopts what runs and starts the rest; a copy elsewhere is stopped.');
+
 /** The target is always named, so that a repeated request does not move the service a second time. */
 export const moveService = (state, service, targets) => order(state, service, 'Move',
   'It stops where it runs and then starts on that node, so it is unavailable meanwhile.',

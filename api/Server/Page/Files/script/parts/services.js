@@ -3,7 +3,7 @@
 import { h } from '../core/dom.js';
 import { ended, many } from '../core/format.js';
 import { look, serviceStates } from '../core/words.js';
-import { moveService, startService, stopService } from '../dialogs/services.js';
+import { manageService, moveService, startService, stopService } from '../dialogs/services.js';
 import { mayAct } from './actions.js';
 import { bounded } from './list.js';
 import { status } from './mark.js';
@@ -50,11 +50,11 @@ const targetsOf = ({ nodes }, service) => nodes
   .filter(name => service.reports.some(report => report.node === name && report.current));
 
 function buttons(state, service, hasFailed) {
-  const { enabled } = service.definition;
+  const { enabled, unmanaged } = service.definition;
   const targets = targetsOf(state.cluster, service);
   const button = (text, onclick) =>
     h('button.button', { type: 'button', key: text, 'aria-label': `${text} ${service.name}…`, onclick }, `${text}…`);
-  return [
+  return unmanaged ? [button('Manage', () => manageService(state, service))] : [
     (!enabled || hasFailed) && button('Start', () => startService(state, service)),
     targets.length > 0 && button('Move', () => moveService(state, service, targets)),
     enabled && button('Stop', () => stopService(state, service)),
