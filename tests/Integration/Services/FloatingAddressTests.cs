@@ -70,9 +70,11 @@ public sealed class FloatingAddressTests(ITestOutputHelper output)
         Assert.Equal(["n2", "n3", "n2"], cluster.Route);
     }
 
-    [Fact]
+    [Theory]
+    [InlineData("front")]
+    [InlineData("switch")]
     [Tier(Tier.Full)]
-    public async Task An_address_on_a_link_that_goes_down_is_removed_there_and_moves_without_a_fence()
+    public async Task An_address_on_a_link_that_goes_down_is_removed_there_and_moves_without_a_fence(string end)
     {
         Assert.SkipUnless(File.Exists(Agent), "not installed: resource-agents");
         using TemporaryFolder folder = new();
@@ -92,7 +94,7 @@ public sealed class FloatingAddressTests(ITestOutputHelper output)
         await cluster.OrderAsync("service", "apply", "-f", folder["web.yaml"], "--wait");
         Assert.Contains("10.89.0.50", await IpAsync(cluster.N2, "address"), StringComparison.Ordinal);
 
-        await IpAsync(cluster.N2, "link set front down");
+        await IpAsync(cluster.N2, $"link set {end} down");
 
         await cluster.UntilAsync("web to run on n3", web => web is { State: ServiceState.Running, Node: "n3" });
         Assert.DoesNotContain("10.89.0.50", await IpAsync(cluster.N2, "address"), StringComparison.Ordinal);

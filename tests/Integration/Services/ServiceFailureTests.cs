@@ -60,7 +60,7 @@ public sealed class ServiceFailureTests(ITestOutputHelper output)
         }
 
         ProcessResult applied = await RunningCluster.TryCtlAsync(
-            cluster.N1.Node, "service", "apply", "-f", cluster.Define("restarts: 1"), "--wait", "--who", "Ada");
+            cluster.N1.Node, "service", "apply", "-f", cluster.Define("restarts: 1", "retry: false"), "--wait", "--who", "Ada");
 
         Assert.Contains("the disk is missing", applied.Error, StringComparison.Ordinal);
         Assert.Equal(1, applied.ExitCode);

@@ -17,7 +17,7 @@ public sealed class ServiceMetricsTests
         await using ApiFixture api = await ApiFixture.StartAsync(cluster);
 
         string[] series = Series(await api.Client.GetStringAsync("/metrics"));
-        Assert.Equal(12, series.Length);
+        Assert.Equal(13, series.Length);
         Assert.Contains("""cluster_service_state{name="web",state="running"} 1""", series);
         Assert.Contains("""cluster_service_state{name="web",state="awaits-fencing"} 0""", series);
         Assert.Contains("""cluster_service_enabled{name="web"} 1""", series);
@@ -28,7 +28,7 @@ public sealed class ServiceMetricsTests
         cluster.ReportWebService("n1", ServicePhase.Stopped);
         cluster.ReportWebService("n2", ServicePhase.Starting);
         series = Series(await api.Client.GetStringAsync("/metrics"));
-        Assert.Equal(12, series.Length);
+        Assert.Equal(13, series.Length);
         Assert.Contains("""cluster_service_state{name="web",state="starting"} 1""", series);
         Assert.Contains("""cluster_service_holder{name="web",node="n2"} 1""", series);
         Assert.Contains("""cluster_service_restarts{name="web"} 0""", series);

@@ -18,7 +18,9 @@ public sealed class ServiceCommandTests : IDisposable
     {
         _cluster.Supervise("n1", "n2");
 
-        Assert.Equal((0, "web would be created."), await ApplyAsync("ip: 192.0.2.10", "--dry-run"));
+        Assert.Equal(
+            (0, "web would be created.\n  The cluster would start IPaddr2 on one of n1, n2."),
+            await ApplyAsync("ip: 192.0.2.10", "--dry-run"));
         Assert.Equal(0, _cluster.Submitted);
         Assert.Equal((0, "web was created."), await ApplyAsync("ip: 192.0.2.10"));
         Assert.Equal((0, "web is unchanged."), await ApplyAsync("ip: 192.0.2.10"));
@@ -240,6 +242,62 @@ public sealed class ServiceCommandTests : IDisposable
 
         ClusterDocument status = await _cluster.ReadAsync(default);
         Assert.Equal(AttentionCauses.ServiceBlocked, Assert.Single(status.Attention, item => item.Subject == "web").Cause);
+    }
+
+    [Fact]
+    public async Task A_dry_run_names_a_copy_on_a_node_that_may_not_run_the_service()
+    {
+        _cluster.Supervise("n1", "n2");
+        var reviewer = new ServiceReviewer(new ResourcePrograms(_folder.Path, new SecretSource(_folder.Path), _ => null));
+        _cluster.OnInspect = (_, question) => reviewer.Answer(question);
+
+        string text = await ApplyKeysAsync(
+            "nodes: n1, resources: [{ name: www, start: /bin/false, stop: /bin/false, check: /bin/true }]", "--dry-run");
+
+        Assert.Contains("would adopt www on n1", text, StringComparison.Ordinal);
+        Assert.Contains("would stop www on n2", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("retry: true, followCarrier: true, stopped: true", "web was created")]
+    [InlineData("retry: false", "needs feature level 13")]
+    [InlineData("conditions: [{ link: eth1 }]", "needs feature level 13")]
+    public async Task At_level_12_no_key_is_stored_that_the_former_release_would_refuse(string keys, string answer)
+    {
+        _cluster = new() { FeatureLevel = Membership.FeatureLevels.Tolerance };
+        _cluster.Supervise("n1");
+
+        Assert.Contains(answer, await ApplyKeysAsync($"{keys}, resources: [{{ unit: a }}]"), StringComparison.Ordinal);
+        Assert.All((await _cluster.ReadServicesAsync(default)).Services, service => Assert.True(
+            service.Definition is { Enabled: false, Spec: { Retry: null, FollowCarrier: null, Stopped: null } }));
+    }
+
+    [Fact]
+    public async Task A_resource_that_is_added_in_front_restarts_those_after_it()
+    {
+        _cluster.RunWebService();
+
+        string text = await ApplyKeysAsync("resources: [{ unit: a }, { agent: IPaddr2, parameters: { ip: 192.0.2.10 } }]");
+
+        Assert.Equal("web was changed.\n  The cluster will restart IPaddr2 on n1.", text);
+    }
+
+    [Fact]
+    public async Task Unmanage_waits_for_the_holder_and_then_bars_other_orders()
+    {
+        _cluster.RunWebService();
+        Assert.Equal(1, (await RunAsync("unmanage", "web", "--who", "ada", "--timeout", "1")).Code);
+        _cluster.ReportWebService("n1", ServicePhase.Running);
+
+        Assert.Equal((0, "web is unmanaged on n1."), await RunAsync("unmanage", "web", "--who", "ada"));
+        Assert.Contains("service manage web", (await RunAsync("stop", "web", "--who", "ada")).Text, StringComparison.Ordinal);
+        Assert.Equal((0, "web is to be managed again."), await RunAsync("manage", "web", "--who", "ada"));
+    }
+
+    private async Task<string> ApplyKeysAsync(string keys, params string[] more)
+    {
+        await File.WriteAllTextAsync(_folder["web.yaml"], $"services:\n  web: {{ {keys} }}\n");
+        return (await RunAsync(["apply", "-f", _folder["web.yaml"], "--who", "ada", .. more])).Text;
     }
 
     private async Task<(int Code, string Text)> ApplyAsync(string parameter, params string[] more)

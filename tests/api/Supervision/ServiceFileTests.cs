@@ -65,6 +65,10 @@ public sealed class ServiceFileTests
     [InlineData("{ resources: [{ agent: Dummy }], nodes: [] }", "leave it out to allow all nodes")]
     [InlineData("{ resources: [{ agent: Dummy }], failback: true }", "needs 'prefer'")]
     [InlineData("{ resources: [{ agent: Dummy }], onStopFailure: ignore }", "write one of: fence, block")]
+    [InlineData("{ resources: [{ agent: Dummy }], conditions: [{ unit: a, link: b }] }", "number 1: give one of")]
+    [InlineData("{ resources: [{ agent: Dummy }], conditions: [{ check: pidof a }] }", "must be an absolute path")]
+    [InlineData("{ resources: [{ agent: Dummy }], conditions: [{ ping: 'a b' }] }", "addresses or host names")]
+    [InlineData("{ resources: [{ agent: Dummy }], conditions: [{ link: a, timeout: 2m }] }", "from 100ms to 1m")]
     public void A_mistake_is_named_with_its_line(string service, string error)
     {
         string message = Assert.Throws<ConfigurationException>(() => Read($"services:\n  web: {service}")).Message;

@@ -56,6 +56,10 @@ internal sealed class ServiceMachine(uint id)
 
     public StopWitness Stops { get; set; } = new();
 
+    public bool LacksCarrier { get; set; }
+
+    public bool LacksCondition { get; set; }
+
     public bool StartFails { get; set; }
 
     public bool StopFails { get; set; }

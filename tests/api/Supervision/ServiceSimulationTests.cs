@@ -24,6 +24,14 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.FenceForUncalledStop] = "needless fence",
         [SupervisorMutations.CountPauseAgainstStop] = "needless fence",
         [SupervisorMutations.FenceForWhatRunsEverywhere] = "needless fence",
+        [SupervisorMutations.NeverRetry] = "left down",
+        [SupervisorMutations.RetryWithoutPause] = "circles",
+        [SupervisorMutations.FenceForRetry] = "needless fence",
+        [SupervisorMutations.YieldWithoutOffer] = "disturbed",
+        [SupervisorMutations.StayWithoutCarrier] = "unreachable",
+        [SupervisorMutations.FailBackToFlappingLink] = "circles",
+        [SupervisorMutations.ActWhileUnmanaged] = "disturbed",
+        [SupervisorMutations.StartAddedUnprobed] = "runs twice",
     };
 
     public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];
@@ -49,7 +57,11 @@ public sealed class ServiceSimulationTests
     }
 
     private static List<string> Run(int seed, SupervisorMutations mutations) =>
-        [.. new ServiceStory(seed, mutations).Run(), .. new StopStory(seed, mutations).Run()];
+    [
+        .. new ServiceStory(seed, mutations).Run(),
+        .. new StopStory(seed, mutations).Run(),
+        .. new CareStory(seed, mutations).Run(),
+    ];
 
     private static void AssertClean(int first, int count) => Assert.Empty(Enumerable.Range(first, count).SelectMany(
         seed => Run(seed, SupervisorMutations.None).Take(1).Select(text => $"seed {seed}: {text}")));

@@ -54,13 +54,7 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
 
     private int Next(int below) => _world.Dice.Next(below);
 
-    private void Require(bool holds, string violation)
-    {
-        if (!holds)
-        {
-            _world.Violations.Add($"{violation} (at {_world.Now} ms it is {_world.Web.State}: {_world.Web.Detail})");
-        }
-    }
+    private void Require(bool holds, string violation) => _world.Require(holds, violation);
 
     private void CheckLiveness()
     {
@@ -78,6 +72,7 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
         Require(_world.Until(() => _world.IsRunning && _world.Holder != drained), "stalls: a drain does not move it");
         Require(_world.Fenced.Count == fenced, "disturbed: a drain has got a node fenced");
         _world.Drain(drained, false);
+        _world.Define(_world.Web.Definition.Spec with { Retry = false });
         _world.Run(10_000);
         foreach (ServiceMachine machine in _world.Machines)
         {
@@ -117,7 +112,7 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
     private int Harm(ServiceMachine victim)
     {
         int lasts = Next(15_000);
-        switch (Next(15))
+        switch (Next(18))
         {
             case 0:
                 victim.PowerOff();
@@ -166,6 +161,15 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
             case 13:
                 Toggle(isOn => victim.StopLeaks = isOn, lasts);
                 Move();
+                break;
+            case 14:
+                Toggle(isOn => victim.LacksCarrier = isOn, lasts);
+                break;
+            case 15:
+                Toggle(_world.Unmanage, lasts);
+                break;
+            case 16:
+                _world.Restart();
                 break;
             default:
                 Move();

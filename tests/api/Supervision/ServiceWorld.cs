@@ -70,19 +70,24 @@ internal sealed class ServiceWorld
         return _state.Try(command, Now);
     }
 
-    public void Define(ServiceSpec policies, long stopTimeoutMs = StopTimeoutMs)
+    public void Define(ServiceSpec policies, long stopTimeoutMs = StopTimeoutMs, bool onlyAddress = false)
     {
         var timed = new ResourceSpec { StopTimeoutMs = stopTimeoutMs, CheckTimeoutMs = CheckTimeoutMs };
-        ServiceSpec spec = ServiceRules.Normalized(policies with
-        {
-            Resources = [timed with { Name = "ip", Agent = "IPaddr2" }, timed with { Name = "db", Agent = "pgsql" }],
-        });
+        Dictionary<string, string> address = new() { ["ip"] = "192.0.2.10" };
+        ResourceSpec[] resources =
+            [timed with { Name = "ip", Agent = "IPaddr2", Parameters = address }, timed with { Name = "db", Agent = "pgsql" }];
+        ServiceSpec spec = ServiceRules.Normalized(policies with { Resources = onlyAddress ? resources[..1] : resources });
         Assert.True(Apply(ServiceCommands.Define(View, "web", spec, "ada", isForced: false)!).Accepted);
     }
 
     public void Start(string? target = null) => Apply(ServiceCommands.Start(View, Web, target, "ada"));
 
     public void Stop() => Apply(ServiceCommands.Stop(Web, "ada"));
+
+    public void Restart() => Apply(ServiceCommands.Restart(View, Web, "ada"));
+
+    public void Unmanage(bool isOn) =>
+        Apply(isOn ? ServiceCommands.Unmanage(Web, "ada") : ServiceCommands.Manage(View, Web, "ada"));
 
     public void Drain(ServiceMachine machine, bool isOn) =>
         Apply(new Command { NodeConfigure = new() { Node = machine.Id, Draining = isOn, Who = "ada" } });
@@ -92,6 +97,14 @@ internal sealed class ServiceWorld
     {
         machine.Core = null;
         After(awayMs, () => machine.Core ??= machine.IsOn ? new Supervisor(_mutations) : null);
+    }
+
+    public void Require(bool holds, string violation)
+    {
+        if (!holds)
+        {
+            Violations.Add($"{violation} (at {Now} ms it is {Web.State}: {Web.Detail})");
+        }
     }
 
     public void After(long milliseconds, Action action) => _due.Enqueue(action, (Now + milliseconds, _counter++));
@@ -197,6 +210,8 @@ internal sealed class ServiceWorld
 
         SupervisorEffects effects = core.Advance(Time, hasLease);
         effects.Orders.ForEach(order => Act(machine, core, order));
+        effects.Conditions.ForEach(
+            order => core.Checked(order, !(order.Address is null ? machine.LacksCondition : machine.LacksCarrier)));
         effects.Reports.ForEach(report => Send(machine, core, report.Request));
     }
 

@@ -4,7 +4,7 @@ using Cluster.Api.Planning.Supervision;
 namespace Cluster.Api.Planning.Tests;
 
 /// <summary>What the supervisors do in one situation each. The simulation mixes them.</summary>
-public sealed class SupervisorTests
+public sealed partial class SupervisorTests
 {
     private readonly ServiceWorld _world = new();
 
@@ -56,7 +56,7 @@ public sealed class SupervisorTests
     public void A_service_that_fails_everywhere_gives_the_reasons_and_waits_for_an_operator()
     {
         Array.ForEach(_world.Machines, machine => machine.StartFails = true);
-        _world.Define(new ServiceSpec { Restarts = 0, Nodes = ["n1", "n3"] });
+        _world.Define(new ServiceSpec { Restarts = 0, Nodes = ["n1", "n3"], Retry = false });
 
         Assert.True(_world.Until(() => _world.Web.State == ServiceState.Failed));
         Assert.Equal(
@@ -74,7 +74,7 @@ public sealed class SupervisorTests
     [InlineData(11, true, false)]
     public void A_node_that_gave_up_takes_over_again_after_ten_good_minutes(int minutes, bool failback, bool takesOver)
     {
-        Begin(new ServiceSpec { Restarts = 0, Nodes = ["n1", "n2"], Prefer = ["n1"], Failback = failback });
+        Begin(new ServiceSpec { Restarts = 0, Nodes = ["n1", "n2"], Prefer = ["n1"], Failback = failback, Retry = false });
         N1.Runs[1] = false;
         AssertRunsOn("n2");
         _world.Run(minutes * 60_000);

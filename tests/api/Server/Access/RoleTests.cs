@@ -19,6 +19,7 @@ public sealed class RoleTests
         "POST /v1/nodes/{name}/leave", "POST /v1/fencing/operations/{id}/override", "POST /v1/fencing/devices/{name}/probe", "POST /v1/quorum/assemble", "DELETE /v1/locks/{space}/orphans", "DELETE /v1/locks/{space}/sessions", "PUT /v1/log-level",
         "GET /v1/fencing/devices/{name}/targets", "POST /v1/nodes/{name}/fence-drill",
         "POST /v1/services/{name}/start", "POST /v1/services/{name}/stop", "POST /v1/services/{name}/move",
+        "POST /v1/services/{name}/restart", "POST /v1/services/{name}/unmanage", "POST /v1/services/{name}/manage",
     ];
 
     private static readonly string[] s_forAdmins =

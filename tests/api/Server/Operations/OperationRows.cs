@@ -113,6 +113,9 @@ internal static class OperationRows
         },
         ServiceOrder("start", """{"who":"ada"}"""),
         ServiceOrder("stop", """{"who":"ada"}"""),
+        ServiceOrder("restart", """{"who":"ada"}"""),
+        ServiceOrder("unmanage", """{"who":"ada"}"""),
+        ServiceOrder("manage", """{"who":"ada"}"""),
         ServiceOrder("move", """{"who":"ada","node":"n2"}"""),
         Write("PUT /v1/services/{name}/report", "/v1/services/web/report", 200, ServiceReport, "{}", "bad-json") with
         {

@@ -13,7 +13,7 @@ internal sealed partial class FakeCluster
     /// <summary>Supervisors join on these nodes, and have nothing against any service.</summary>
     public void Supervise(params string[] names)
     {
-        OnInspect = (_, _) => """{"errors":[],"warnings":[],"resources":[]}""";
+        OnInspect = (_, _) => """{"errors":[],"warnings":[],"resources":[],"running":[],"undecided":[]}""";
         foreach (NodeDocument node in Nodes.FindAll(each => Array.IndexOf(names, each.Name) >= 0))
         {
             var join = new GroupJoin
@@ -58,6 +58,7 @@ internal sealed partial class FakeCluster
                 HeldRound = holds ? web.Definition.Round : 0,
                 Restarts = problem is null ? 0 : 1,
                 Problem = problem,
+                Unmanaged = holds ? web.Definition.Unmanaged : null,
             },
         }));
     }

@@ -1,0 +1,39 @@
+using Cluster.Api.Cli.Supervision;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Fencing;
+
+namespace Cluster.Api.Cli.Tests;
+
+public sealed class ConditionCheckerTests
+{
+    [Theory]
+    [InlineData("[ \"$*\" = 'is-active --quiet -- haproxy' ]", 30_000, true)]
+    [InlineData("exit 3", 30_000, false)]
+    [InlineData("exec /bin/sleep 600", 100, false)]
+    public async Task A_unit_or_command_passes_with_0_within_its_timeout(string script, int timeoutMs, bool passes)
+    {
+        using TemporaryFolder folder = new();
+        folder.Script("systemctl", $"#!/bin/sh\n{script}\n");
+        ConditionChecker checker = CheckerIn(folder);
+        var unit = new ConditionSpec { Unit = "haproxy", TimeoutMs = timeoutMs };
+        ConditionSpec command = unit with { Unit = null, Check = [folder["systemctl"], "is-active", "--quiet", "--", "haproxy"] };
+
+        Assert.Equal(passes, await checker.PassesAsync(new ConditionOrder("web", unit, null)));
+        Assert.Equal(passes, await checker.PassesAsync(new ConditionOrder("web", command, null)));
+    }
+
+    [Theory]
+    [InlineData("lo", null, true)]
+    [InlineData("absent0", null, false)]
+    [InlineData("absent0", "192.0.2.10", true)]
+    public async Task A_missing_interface_fails_a_condition_but_not_an_address(string link, string? address, bool passes)
+    {
+        using TemporaryFolder folder = new();
+
+        Assert.Equal(passes, await CheckerIn(folder).PassesAsync(new ConditionOrder("web", new() { Link = link }, address)));
+    }
+
+    private static ConditionChecker CheckerIn(TemporaryFolder folder) =>
+        new(new ResourcePrograms(folder.Path, new SecretSource(folder.Path), name => name == "PATH" ? folder.Path : null));
+}

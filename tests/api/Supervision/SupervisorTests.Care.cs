@@ -1,0 +1,133 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+
+namespace Cluster.Api.Planning.Tests;
+
+/// <content>Retries, conditions, and work on a running service.</content>
+public sealed partial class SupervisorTests
+{
+    private static readonly ServiceSpec s_behindProxy = new() { Prefer = ["n1"], Conditions = [new() { Unit = "haproxy" }] };
+
+    [Fact]
+    public void After_an_outage_of_all_nodes_none_stays_out()
+    {
+        Array.ForEach(_world.Machines, machine => machine.StartFails = true);
+        _world.Define(new ServiceSpec { Restarts = 0 });
+        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Failed));
+
+        Array.ForEach(_world.Machines, machine => machine.StartFails = false);
+        _world.Run(70_000);
+
+        Assert.True(_world.IsRunning);
+        Assert.All(_world.Web.Reports, report => Assert.True(report.Condition is { FailedRound: 0, Problem: null }));
+    }
+
+    [Theory]
+    [InlineData(3500, "n1")]
+    [InlineData(12_000, "n3")]
+    public void A_condition_that_has_fallen_moves_it_to_a_node_that_meets_it(int lostMs, string node)
+    {
+        _world.Machines[1].LacksCondition = true;
+        Begin(s_behindProxy);
+
+        N1.LacksCondition = true;
+        _world.Run(lostMs);
+        N1.LacksCondition = false;
+        _world.Run(20_000);
+
+        AssertRunsOn(node);
+    }
+
+    [Fact]
+    public void A_start_waits_for_a_condition_but_not_for_a_carrier_that_no_node_has()
+    {
+        Array.ForEach(_world.Machines, machine => machine.LacksCondition = machine.LacksCarrier = true);
+        _world.Define(s_behindProxy);
+        _world.Run(20_000);
+        Assert.Contains("n1 does not meet the condition haproxy", _world.Web.Detail, StringComparison.Ordinal);
+        Assert.Empty(_world.Actions);
+
+        _world.Machines[1].LacksCondition = false;
+
+        AssertRunsOn("n2");
+        Assert.StartsWith("n2 has no carrier", _world.Web.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_carrier_can_be_ignored()
+    {
+        Begin(new ServiceSpec { FollowCarrier = false });
+
+        N1.LacksCarrier = true;
+
+        Assert.False(_world.Until(() => _world.Actions.Count > 0, 10_000));
+    }
+
+    [Fact]
+    public void A_restart_keeps_the_claim_and_is_not_repeated_by_the_next_supervisor()
+    {
+        Begin(new ServiceSpec());
+
+        _world.Restart();
+
+        Assert.Equal(ServiceState.Starting, _world.Web.State);
+        _world.After(10_000, () => _world.Kill(N1, 100));
+        Assert.False(_world.Until(() => _world.Holder != N1, 20_000));
+        Assert.Equal("n1 stop db, n1 stop ip, n1 start ip, n1 start db", TakeActions());
+        Assert.True(_world.IsRunning);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_unmanaged_service_whose_node_goes_down_starts_nowhere_until_it_is_handed_back(bool crashes)
+    {
+        Begin(new ServiceSpec());
+        _world.Unmanage(true);
+        _world.Run(2000);
+
+        Action end = crashes ? N1.PowerOff : N1.Core!.Leave;
+        end();
+        _world.Run(30_000);
+
+        Assert.True(_world.Web is { State: ServiceState.Unmanaged, Node: null });
+        Assert.Equal(crashes ? "" : "n1 stop db, n1 stop ip", TakeActions());
+        _world.Unmanage(false);
+        Assert.True(_world.Until(() => _world.IsRunning));
+    }
+
+    [Fact]
+    public void A_new_interval_counts_at_once_and_undoes_no_move()
+    {
+        var policies = new ServiceSpec { Prefer = ["n1"], Failback = true, CheckEveryMs = 86_400_000 };
+        Begin(policies);
+        _world.Start("n3");
+        AssertRunsOn("n3");
+        TakeActions();
+        _world.Machines[2].Runs[1] = false;
+
+        _world.Define(policies with { CheckEveryMs = 1000 });
+        _world.Run(10_000);
+
+        Assert.Equal("n3 stop db, n3 start db", TakeActions());
+    }
+
+    [Fact]
+    public void An_added_resource_and_a_move_happen_as_planned()
+    {
+        _world.Define(new ServiceSpec(), onlyAddress: true);
+        _world.Run(5000);
+        ServiceList before = _world.View;
+
+        _world.Define(new ServiceSpec());
+
+        Assert.Equal("start db on n1", Assert.Single(ServicePlan.Of(before, _world.Web, [])));
+        AssertRunsOn("n1");
+        Assert.Equal("n1 start ip, n1 start db", TakeActions());
+
+        before = _world.View;
+        _world.Define(new ServiceSpec { Nodes = ["n2"] });
+        Assert.Equal("move ip, db from n1 to n2", Assert.Single(ServicePlan.Of(before, _world.Web, [])));
+        AssertRunsOn("n2");
+    }
+}
