@@ -73,6 +73,13 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
     public bool TakesInterim { get; init; }
 
     /// <summary>
+    /// The absolute path of a file with the bitmap of the member's <see cref="Membership.LockSummary"/>, followed by its stamp.
+    /// The member sets a bit before it grants. If it ends before its holders, the group gets an interim generation that names
+    /// the summary. Ignored below feature level 13.
+    /// </summary>
+    public string? SummaryFile { get; init; }
+
+    /// <summary>
     /// Makes the member kernel-held: the locks are the kernel's, in the lock space of this name (1 to 64 characters), and this
     /// process only controls it. Such a member is gone only when it leaves explicitly, its node is fenced, or its machine has
     /// rebooted; the end of this process and disposal change nothing. A node has at most one in a group. It is never expelled:

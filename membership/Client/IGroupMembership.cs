@@ -63,6 +63,16 @@ public interface IGroupMembership : IAsyncDisposable
     /// <exception cref="MembershipException">The daemon could not record it, or the membership has ended: grant nothing.</exception>
     Task AddHolderAsync(HolderProcess holder, CancellationToken cancellation) => Task.CompletedTask;
 
+    /// <summary>
+    /// Publishes a <see cref="LockSummary"/>. Until that is accepted, the member may hold only what both this summary and the
+    /// last one name. A member that has one is set aside if its node stays silent in maintenance.
+    /// </summary>
+    /// <param name="serial">Grows with each new summary.</param>
+    /// <param name="summary">Its text; empty withdraws the last one.</param>
+    /// <param name="cancellation">Ends the waiting. A daemon before release 0.9.0 never answers.</param>
+    /// <returns>False if the member has departed, or the cluster is below feature level 13.</returns>
+    Task<bool> TrySummarizeAsync(ulong serial, string summary, CancellationToken cancellation) => Task.FromResult(false);
+
     /// <summary>Starts the timeout of <see cref="GroupJoinOptions.Holders"/> for a holder that was asked to let go.</summary>
     Task EvictHolderAsync(HolderProcess holder, CancellationToken cancellation) => Task.CompletedTask;
 }

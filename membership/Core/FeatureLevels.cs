@@ -100,6 +100,9 @@ public static class FeatureLevels
     /// <summary>What came with release 0.9.0. An operator may hold a cluster below it for as long as they like.</summary>
     public const uint Rollback = 13;
 
+    /// <summary>An absent member blocks only what its lock summary names (L6). Came with the same release.</summary>
+    public const uint Summaries = Rollback;
+
     /// <summary>Fences of running nodes are limited too, and can be held (L8). Came with the same release.</summary>
     public const uint Gate = Rollback;
 
@@ -174,6 +177,7 @@ public static class FeatureLevels
         Command.KindOneofCase.ServiceWrite or Command.KindOneofCase.ServiceReport => Tolerance,
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.GroupForget or Command.KindOneofCase.GroupsResume => Tolerance,
+        Command.KindOneofCase.GroupSummarize or Command.KindOneofCase.GroupSetAside => Summaries,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         Command.KindOneofCase.NodeSuspect or Command.KindOneofCase.NodeReturn => Tolerance,
         _ => 0,

@@ -161,6 +161,7 @@ internal sealed partial class ClientSession : IDisposable
                 Kind = options.Kind,
                 RequiresKind = options.RequiresKind,
                 TakesInterim = options.TakesInterim,
+                SummaryFile = options.SummaryFile ?? "",
                 KernelLockSpace = options.KernelLockSpace ?? "",
                 Adopts = options.Adopts,
                 KeyFingerprint = options.KeyFingerprint,

@@ -97,6 +97,15 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     }
 
     /// <inheritdoc/>
+    public async Task<bool> TrySummarizeAsync(ulong serial, string summary, CancellationToken cancellation)
+    {
+        RequestResult result = await session.RequestAsync(
+            request => new() { Summarize = new() { Request = request, Member = id.Value, Serial = serial, Summary = summary } },
+            cancellation).ConfigureAwait(false);
+        return result.Accepted;
+    }
+
+    /// <inheritdoc/>
     public Task LeaveAsync(CancellationToken cancellation) => LeaveAsync(0, cancellation);
 
     /// <inheritdoc/>
@@ -185,7 +194,8 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
                     [.. start.Departed.Select(member => member.ToMember())])
                 {
                     Unfenced = start.Unfenced
-                        .Select(gone => new UnfencedMember(gone.Member.ToMember(), new(gone.LastGeneration))).ToArray(),
+                        .Select(gone => new UnfencedMember(gone.Member.ToMember(), new(gone.LastGeneration)) { Summary = gone.Summary })
+                        .ToArray(),
                 });
                 break;
             case ClusterEvent.KindOneofCase.GroupReady:

@@ -24,7 +24,12 @@ internal static class GroupWaits
         string? lastNode = null;
         foreach (DepartedMember departed in group.Departed)
         {
-            if (IsExpelled(departed, state))
+            if (departed.Cause == SummaryRules.Silent && IsExpelled(departed, state)
+                && state.FindNode(departed.Member.Node) is { IsSuspect: true })
+            {
+                reasons.Add(new(GroupWaitKinds.Suspect, departed.Member.NodeName));
+            }
+            else if (IsExpelled(departed, state))
             {
                 reasons.Add(new(GroupWaitKinds.EndOfProcess, departed.Member.NodeName, Processes(departed)));
             }

@@ -175,6 +175,7 @@ public sealed partial class ClusterNode
             new DeferralWatch(State, _dutyLog, _grantor),
             new EmptyGroupWatch(State, _dutyLog, _grantor),
             new BurstWatch(State, _dutyLog, _grantor),
+            new SetAsideWatch(State, _settings, _dutyLog, _grantor),
             new DrillSteward(_settings, State, _dutyLog, _contacts, _grantor, options.ReleaseWait),
             new FeatureSteward(options, _settings, State, _dutyLog, _grantor),
             _assembly,

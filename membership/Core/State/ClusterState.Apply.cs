@@ -116,6 +116,8 @@ public sealed partial class ClusterState
         Command.KindOneofCase.GroupReport => _groupJoins.Report(command.GroupReport),
         Command.KindOneofCase.GroupForget => _groups.Forget(command.GroupForget),
         Command.KindOneofCase.GroupsResume => _generations.Resume(),
+        Command.KindOneofCase.GroupSummarize => _groupDepartures.Summaries.Record(command.GroupSummarize),
+        Command.KindOneofCase.GroupSetAside => _groupDepartures.Summaries.SetAside(command.GroupSetAside),
         Command.KindOneofCase.FeatureRaise => _features.Raise(command.FeatureRaise),
         Command.KindOneofCase.SettingsChange => _settingsChanges.Change(command.SettingsChange),
         Command.KindOneofCase.ClusterAssemble => _assembly.Assemble(command.ClusterAssemble),

@@ -135,6 +135,24 @@ internal sealed class MemberRequests(
         };
     }
 
+    /// <summary>Publishes a member's lock summary.</summary>
+    public async Task<RequestResult> SummarizeAsync(MemberSession session, Summarize asked, CancellationToken cancellation)
+    {
+        if (host.FeatureLevel < FeatureLevels.Summaries || FindLive(session, asked.Member) is not { } stay)
+        {
+            return Refused(asked.Request, "a lock summary needs feature level 13, and a present member of this client");
+        }
+
+        if (asked.Summary.Length > 0 && LockSummary.Decode(asked.Summary) is null)
+        {
+            return Refused(asked.Request, "that is not the text of a lock summary; make it with LockSummary.Encode");
+        }
+
+        GroupSummarize next = new() { Group = stay.Group, Member = asked.Member, Serial = asked.Serial, Summary = asked.Summary };
+        CommandOutcome outcome = await host.SubmitAsync(new() { GroupSummarize = next }, cancellation).ConfigureAwait(false);
+        return new RequestResult { Request = asked.Request, Accepted = outcome.Accepted, Detail = outcome.Detail };
+    }
+
     /// <summary>Passes on whom a member waits for.</summary>
     public void Report(MemberSession session, Report report)
     {

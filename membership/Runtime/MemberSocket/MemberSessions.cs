@@ -180,6 +180,11 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
             host.Report(new LocalMemberReport(stay.Group, stay.Member, "", Reports: false, [], []));
         }
 
+        if (stay.Join.SummaryFile.Length > 0)
+        {
+            _departures.Own(FinalSummary.PublishAsync(host, stay, _stop.Token));
+        }
+
         try
         {
             await Task.Delay(stay.GraceAfterExit, _stop.Token).ConfigureAwait(false);

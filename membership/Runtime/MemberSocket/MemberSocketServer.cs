@@ -247,6 +247,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 }),
                 ClientMessage.KindOneofCase.JoinGroup => _requests.JoinAsync(session, message.JoinGroup, _stop.Token),
                 ClientMessage.KindOneofCase.Acknowledge => _requests.AcknowledgeAsync(session, message.Acknowledge, cancellation),
+                ClientMessage.KindOneofCase.Summarize => _requests.SummarizeAsync(session, message.Summarize, cancellation),
 
                 // Only the leave of a kernel-held member has a nonce. It outlasts the connection, as no exit takes its place.
                 ClientMessage.KindOneofCase.LeaveGroup => session.InOrder(connection, () => _requests.LeaveAsync(

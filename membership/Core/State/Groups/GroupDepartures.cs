@@ -6,6 +6,8 @@ namespace Cluster.Membership;
 internal sealed class GroupDepartures(
     StateContext context, NodeTable nodes, GroupTable groups, GroupGenerations generations, KernelGroupRules kernel)
 {
+    public SummaryRules Summaries => field ??= new SummaryRules(context, nodes, groups, generations);
+
     public CommandOutcome Leave(GroupLeave leave)
     {
         if (Mutants.IsOn(context.Mutations, MembershipMutations.IgnoreHolders))

@@ -152,6 +152,8 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
                 RequiresKind = record.RequiresKind,
                 LastGeneration = record.TakesInterim ? group.Generation : Generation.Zero,
                 WasNewcomer = record.IsNewcomer,
+                Summary = record.Summary,
+                SummarizedIn = record.Summary.Length > 0 ? group.Generation : Generation.Zero,
             });
     }
 
@@ -250,6 +252,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         {
             Member = SavedForms.Of(gone.Member),
             LastGeneration = gone.WasNewcomer ? 0 : gone.LastGeneration.Value,
+            Summary = gone.Summary,
         }));
         foreach (GroupMemberRecord record in group.Members)
         {

@@ -108,6 +108,11 @@ public sealed class GroupMemberRecord
     /// <summary>No generation has started since it joined. Recorded only for a member that takes interim generations.</summary>
     internal bool IsNewcomer { get; set; }
 
+    /// <summary>The text of its <see cref="LockSummary"/>; empty if it has none.</summary>
+    internal string Summary { get; set; } = "";
+
+    internal ulong SummarySerial { get; set; }
+
     /// <summary>Drawn by the joining process.</summary>
     public ulong Nonce { get; }
 
@@ -148,4 +153,10 @@ public sealed record DepartedMember(GroupMember Member, bool Clean, int ProcessI
 
     /// <summary>It was in no generation, so no master has granted it anything.</summary>
     internal bool WasNewcomer { get; init; }
+
+    /// <summary>The text of its <see cref="LockSummary"/>, which never changes; empty if it has none yet.</summary>
+    internal string Summary { get; init; } = "";
+
+    /// <summary>Later generations than this one name its summary; zero while it has none.</summary>
+    internal Generation SummarizedIn { get; init; }
 }

@@ -3,8 +3,8 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// When a group that waits for fencing, or for a pod, starts an interim generation, in which its members withhold what the
-/// unfenced ones may hold. See decision 0015.
+/// When a group that waits for fencing, or for an absent member, starts an interim generation, in which its members withhold
+/// what the unfenced ones may hold. See decision 0015.
 /// </summary>
 internal sealed class InterimRules(NodeTable nodes)
 {
@@ -37,7 +37,7 @@ internal sealed class InterimRules(NodeTable nodes)
 
     /// <summary>
     /// <see cref="UnfencedOf"/> if an interim generation is to start now, otherwise empty. An ordinary failover needs none: its
-    /// survivors serve the last generation. An absent pod gets one at once, because it may take minutes.
+    /// survivors serve the last generation. An absent member gets one at once, and so does a new lock summary.
     /// </summary>
     public DepartedMember[] UnfencedIfDue(GroupRecord group)
     {
@@ -46,18 +46,20 @@ internal sealed class InterimRules(NodeTable nodes)
         bool freesLocks = group.Departed.Count > unfenced.Length
             && unfenced.Any(gone => gone.LastGeneration < group.Generation || MayStayUnfenced(gone));
         bool awaitsProcess = group.Departed.Any(gone => !gone.Clean && IsAwaited(gone, group));
-        bool hasNewAbsence = unfenced.Any(gone => gone.LastGeneration == group.Generation && IsUp(gone));
+        bool hasNewAbsence = unfenced.Any(gone =>
+            (gone.LastGeneration == group.Generation && IsUp(gone)) || gone.SummarizedIn == group.Generation);
         return group.Members.Count > 0 && !awaitsProcess && (hasIdleMember || freesLocks || hasNewAbsence) ? unfenced : [];
     }
 
     /// <summary>
-    /// Whether a pod's lock manager has ended before its holders, and has no successor yet. A successor can restore their locks
-    /// only in its first generation, so that one must wait until it can name the former member as departed.
+    /// Whether a member has a lock summary or has left holders in a pod, and has no successor yet. A successor can restore locks
+    /// only in its first generation, so that one must wait until it can name the former member as departed. The answer is the
+    /// same for all departed members of a node, because each may have taken over the locks of the one before.
     /// </summary>
     private bool IsAbsent(DepartedMember gone, GroupRecord group) =>
-        MayStayUnfenced(gone)
-        && group.Members.All(each => each.Member.Node != gone.Member.Node)
-        && group.Departed.All(each => each.Member.Node != gone.Member.Node || each.Clean || each.Holders.Count > 0);
+        group.Members.All(each => each.Member.Node != gone.Member.Node)
+        && group.Departed.All(each => each.Member.Node != gone.Member.Node || each.Clean || each.Summary.Length > 0
+            || (each.Holders.Count > 0 && MayStayUnfenced(each)));
 
     private bool IsAwaited(DepartedMember gone, GroupRecord group) => IsUp(gone) && !IsAbsent(gone, group);
 

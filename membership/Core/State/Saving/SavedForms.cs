@@ -185,6 +185,8 @@ internal static class SavedForms
                 RequiresKind = member.RequiresKind,
                 TakesInterim = member.TakesInterim,
                 IsNewcomer = member.IsNewcomer,
+                Summary = member.Summary,
+                SummarySerial = member.SummarySerial,
                 Reports = member.Health is not null,
                 Hung = member.Health is { IsHung: true },
                 Unreachable = { member.Health?.Unreachable ?? [] },
@@ -204,6 +206,8 @@ internal static class SavedForms
                 Cause = departed.Cause,
                 RequiresKind = departed.RequiresKind,
                 LastGeneration = departed.LastGeneration.Value,
+                Summary = departed.Summary,
+                SummarizedIn = departed.SummarizedIn.Value,
                 WasNewcomer = departed.WasNewcomer,
             });
         }
@@ -232,6 +236,8 @@ internal static class SavedForms
                 RequiresKind = member.RequiresKind,
                 TakesInterim = member.TakesInterim,
                 IsNewcomer = member.IsNewcomer,
+                Summary = member.Summary,
+                SummarySerial = member.SummarySerial,
                 Health = member.Reports ? new MemberHealth(member.Hung, [.. member.Unreachable], [.. member.Awaited]) : null,
             };
             group.MemberMap.Add(record.Member.Id, record);
@@ -245,6 +251,8 @@ internal static class SavedForms
                 Cause = departed.Cause,
                 RequiresKind = departed.RequiresKind,
                 LastGeneration = new Generation(departed.LastGeneration),
+                Summary = departed.Summary,
+                SummarizedIn = new Generation(departed.SummarizedIn),
                 WasNewcomer = departed.WasNewcomer,
             };
             group.DepartedMap.Add(record.Member.Id, record);
