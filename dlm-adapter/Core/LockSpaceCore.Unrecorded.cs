@@ -22,6 +22,7 @@ public sealed partial class LockSpaceCore
         && _routes.Find(resource) is { Locks: 0, IsPaused: false, LookupUnderWay: false } route
         && route.Master == Self
         && (now - route.IdleSince).Ticks < _view.Options.IdleResource.Ticks / RefreshesPerIdleTime
+        && Summary?.Allows(resource) != false
         && _table.IsIdle(resource);
 
     /// <summary>The token of a future grant of this master: 1 for the next one.</summary>

@@ -73,6 +73,9 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     /// <summary>It has declared its users' locks, so nothing may be granted or reported any more.</summary>
     public bool HasDeclared { get; set; }
 
+    /// <summary>Null if this member keeps none.</summary>
+    public OwnSummary? Summary { get; set; }
+
     public InterimMutation InterimMutation { get; set; }
 
     /// <summary>The member with the lowest slot.</summary>

@@ -32,4 +32,10 @@ internal enum InterimMutation
 
     /// <summary>Keep what a member that has declared its locks only waited for (L6).</summary>
     KeepUndeclaredLocks = 1 << 8,
+
+    /// <summary>Take a lock that the published summary does not name (S3).</summary>
+    LockBeyondSummary = 1 << 9,
+
+    /// <summary>Withhold trees that the summary of an unfenced member rules out (L6).</summary>
+    IgnoreSummaries = 1 << 10,
 }

@@ -15,7 +15,7 @@ internal sealed class UnfencedLocks(LockSpaceView view, LockTable table, Resourc
     public void Protect(Remastering remastering)
     {
         testimonies.CompleteGeneration();
-        List<WithheldTrees> withheld = [];
+        List<Predicate<ResourceName>> withheld = [];
         Testimony[] declarations = [.. testimonies.All.Where(each => each.IsDeclaration)];
         MemberId[] declared = Array.ConvertAll(declarations, each => each.Witness);
         List<LockRecord> postponed = [];
@@ -29,8 +29,11 @@ internal sealed class UnfencedLocks(LockSpaceView view, LockTable table, Resourc
         {
             MemberId[] unfenced = [.. together.Select(gone => gone.Member.Id)];
             Testimony[] given = [.. testimonies.All.Where(each => each.Generation == together.Key)];
-            withheld.Add(new WithheldTrees(unfenced, given, view.InterimMutation));
-            IEnumerable<LockRecord> listed = given.SelectMany(each => each.Locks).Where(held => unfenced.Contains(held.Id.Owner));
+            WithheldTrees unknown = new(unfenced, given, view.InterimMutation);
+            byte[]? summary = SummaryOf(together);
+            withheld.Add(root => OwnSummary.Names(summary, root) && unknown.Contains(root));
+            IEnumerable<LockRecord> listed = given.SelectMany(each => each.Locks).Where(held =>
+                unfenced.Contains(held.Id.Owner) && (held.Parent != default || OwnSummary.Names(summary, held.Resource)));
 
             // A declaration that has since been lost may have freed a listed lock, which must not displace its later holder.
             HashSet<ResourceName> regranted = remastering.ClaimedAfter(together.Key);
@@ -38,9 +41,34 @@ internal sealed class UnfencedLocks(LockSpaceView view, LockTable table, Resourc
             postponed.AddRange(regranted.Count > 0 ? listed : []);
         }
 
-        table.IsWithheld = withheld.Count == 0 ? null : root => withheld.Exists(trees => trees.Contains(root));
+        table.IsWithheld = withheld.Count == 0 ? null : root => withheld.Exists(withholds => withholds(root));
         remastering.AdoptUnsettled();
         PutBack(postponed);
+    }
+
+    // What any of them may hold; null if that is anything.
+    private byte[]? SummaryOf(IEnumerable<UnfencedMember> members)
+    {
+        if (Mutants.IsOn(view.InterimMutation, InterimMutation.IgnoreSummaries))
+        {
+            return null;
+        }
+
+        byte[] all = new byte[LockSummary.Bytes];
+        foreach (UnfencedMember gone in members)
+        {
+            if (LockSummary.Decode(gone.Summary) is not { } own)
+            {
+                return null;
+            }
+
+            for (int at = 0; at < all.Length; at++)
+            {
+                all[at] |= own[at];
+            }
+        }
+
+        return all;
     }
 
     // The table also has their waiting requests, and locks whose grant or release was under way.

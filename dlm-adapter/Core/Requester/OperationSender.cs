@@ -32,6 +32,12 @@ internal sealed class OperationSender(
             return; // asked again after the next recovery
         }
 
+        if (view.Summary is { } summary && !IsAllowed(summary, route))
+        {
+            summary.Keep(asking.Number);
+            return;
+        }
+
         if (route.IsPaused)
         {
             route.Waiting.Add(asking.Number);
@@ -214,6 +220,16 @@ internal sealed class OperationSender(
                 Ask(local);
             }
         }
+    }
+
+    private bool IsAllowed(OwnSummary summary, Route route)
+    {
+        if (Mutants.IsOn(view.InterimMutation, InterimMutation.LockBeyondSummary))
+        {
+            return true;
+        }
+
+        return summary.Allows(route.Name);
     }
 
     private void LookUp(Route route)

@@ -37,6 +37,7 @@ internal sealed class Requester(
         }
 
         locks.Add(asked);
+        view.Summary?.Add(route.Name);
         if (view.IsServing)
         {
             sender.Ask(asked);

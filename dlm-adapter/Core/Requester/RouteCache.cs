@@ -44,6 +44,7 @@ internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
     {
         removed.Detach();
         locks.Remove(removed);
+        view.Summary?.Remove(removed.Route.Name);
         removed.Route.Keepers -= removed.KeepsTree ? 1 : 0;
         removed.Route.Locks--;
         if (removed.Route is { IsFirstUse: true, Locks: 0, LookupUnderWay: false })

@@ -35,6 +35,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
     /// <summary>Makes the lock a held one. The caller has checked <see cref="CanGrant"/> and the lease.</summary>
     public void Grant(HostedLock asked, ResourceName resource, LockMode mode, string? owner)
     {
+        core.Summary?.Add(resource);
         asked.Held = new LockGrant(mode, core.TokenAhead(_issued + 1), Demoted: false);
         _issued++;
         _entries[Count++] = new Entry(asked, owner);
@@ -60,6 +61,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
                 held.State = HostedLockState.Gone;
                 users.Counters.Release(isHeld: true, isIdle: true);
                 core.CountUnrecorded(held.Resource);
+                core.Summary?.Remove(held.Resource);
                 return true;
             }
         }
@@ -80,6 +82,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
         {
             LockGrant grant = held.Held!.Value;
             held.Id = core.RecordGrant(held.Resource, grant.Mode, owner, grant.Token);
+            core.Summary?.Remove(held.Resource); // The core has counted it again.
             locks.Add(held.Id, held);
         }
 

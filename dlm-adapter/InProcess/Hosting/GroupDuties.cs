@@ -10,13 +10,15 @@ namespace Cluster.Locks.Hosting;
 /// A member's duties to its group: it follows changes and drains, acknowledges recoveries, reports its health, and leaves. Users
 /// may act on lost locks until they release them, so a member that has ended leaves only then. A loop that fails ends the member.
 /// </summary>
-internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membership, ILogger logger) : IAsyncDisposable
+internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membership, Action<string>? onSetAside, ILogger logger)
+    : IAsyncDisposable
 {
     public static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan AcknowledgeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AcknowledgePause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Channel<Generation> _recovered =
         Channel.CreateUnbounded<Generation>(new UnboundedChannelOptions { SingleReader = true });
@@ -27,10 +29,17 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
     private Task _loops = Task.CompletedTask;
     private volatile NodeId[] _suspects = [];
     private IReadOnlyList<MemberId> _unreachable = [];
+    private volatile bool _isMaintained;
     private int _disposed;
 
     /// <summary>The nodes that are suspect.</summary>
     public NodeId[] Suspects => _suspects;
+
+    /// <summary>Whether this node is in maintenance.</summary>
+    public bool IsMaintained => _isMaintained;
+
+    /// <summary>Whether the member was expelled, which concerns no other lock space. Set before its end is signalled.</summary>
+    public bool IsExpelled { get; private set; }
 
     public void Start(Func<CancellationToken, Task> timer)
     {
@@ -167,12 +176,30 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
                     logger.LogReady(host.Name, host.Id.Value, ready.Generation.Value);
                     break;
                 case GroupChange.Ended ended:
-                    host.End(ended.Reason);
+                    await EndAsync(ended.Reason, stop).ConfigureAwait(false);
                     return;
             }
         }
 
         host.End("the daemon's event stream for the group has ended");
+    }
+
+    private async Task EndAsync(string reason, CancellationToken stop)
+    {
+        if (onSetAside is not null && reason.StartsWith(LockSummary.SetAside, StringComparison.Ordinal))
+        {
+            lock (host.Gate)
+            {
+                host.Step(host.Core, static (core, _) => core.SetAside());
+            }
+
+            onSetAside(reason);
+            await Task.Delay(HandOverTimeout, stop).ConfigureAwait(false);
+        }
+
+        // The daemons of all releases word an expulsion so.
+        IsExpelled = reason.Contains("expelled: ", StringComparison.Ordinal);
+        host.End(reason);
     }
 
     private async Task FollowNodeAsync(CancellationToken stop)
@@ -182,6 +209,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
             await foreach (MembershipSnapshot seen in membership.SnapshotsAsync(stop).ConfigureAwait(false))
             {
                 _suspects = [.. seen.Nodes.Where(node => node.IsSuspect).Select(node => node.Id)];
+                _isMaintained = seen.Find(seen.Self) is { IsMaintained: true };
                 bool isDrained = seen.Find(seen.Self) is { IsDraining: true };
                 if (isDrained != host.Leave.IsRequested)
                 {

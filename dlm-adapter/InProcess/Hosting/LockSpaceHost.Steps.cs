@@ -97,6 +97,7 @@ internal sealed partial class LockSpaceHost
                 return;
             }
 
+            Core.Summary?.Freeze();
             Loss.TrySignal(reason);
             Users.End(reason);
             if (Core.State != LockSpaceState.Ended && !_broken)
@@ -198,6 +199,7 @@ internal sealed partial class LockSpaceHost
                 Step(this, static (host, now) =>
                 {
                     host.Observer?.OnTick(now);
+                    host._publisher?.Tick(host._duties.IsMaintained, now);
                     if (host.Core.NextTick <= now)
                     {
                         host.Core.Tick(now);

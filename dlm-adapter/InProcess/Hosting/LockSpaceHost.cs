@@ -22,6 +22,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     private readonly Inbox? _inbox;
     private readonly MessageReceiver _receiver;
     private readonly GroupDuties _duties;
+    private readonly SummaryPublisher? _publisher;
 
     private LockSpaceHost(
         IMembershipClient membership, IGroupMembership group, MemberNetwork network, string endpoint,
@@ -36,11 +37,17 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         GateQueue = new GateQueue(Gate);
         Core = new LockSpaceCore(OptionsOfCore(options, group.Id));
         options.Testimonies?.LoadInto(Core);
+        if (options.Summaries is { } summaries)
+        {
+            Core.KeepSummary(summaries.Create(LockSummary.StampOf(group.Id, network.KeyFingerprint)));
+            _publisher = new SummaryPublisher(this);
+        }
+
         Users = new UserLocks(Core, new HostCounters([.. LockWaitTimes.BoundsMs])) { KeepsOrphans = options.KeepsOrphans };
         Inquiries = new HostInquiries(this);
         Replay = new HostReplay(this);
         Inspector = new HostInspector(this, network, options.Policy, _logger);
-        _duties = new GroupDuties(this, membership, _logger);
+        _duties = new GroupDuties(this, membership, options.OnSetAside, _logger);
         _receiver = new MessageReceiver(this, options.SharesLoop, _logger);
         Port = network.Open(group.Id, _receiver);
     }
@@ -65,6 +72,9 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
 
     /// <summary>Signalled when the space has ended; everything held in it is lost.</summary>
     public LossSignal Loss { get; } = new();
+
+    /// <inheritdoc cref="GroupDuties.IsExpelled"/>
+    public bool IsExpelled => _duties.IsExpelled;
 
     /// <summary>Whether this member is asked to leave.</summary>
     public LeaveSignal Leave { get; } = new();
@@ -145,6 +155,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
             Kind = options.Kind,
             RequiresKind = options.RequiresKind,
             TakesInterim = options is { Testimonies: not null, Policy: not MasteringPolicy.LowestSlot, Abilities: Abilities.All },
+            SummaryFile = options.Summaries?.FullPath,
             KeyFingerprint = network.KeyFingerprint,
             Admission = JoinProbe.Of(network.Identity, endpoint).ToText(),
             Inspect = question => JoinProbe.TryParse(question) is { } probe
@@ -177,6 +188,14 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _duties.DisposeAsync().ConfigureAwait(false);
+        lock (Gate)
+        {
+            if (IsEnded) // Otherwise another call is still on its way here.
+            {
+                _options.Summaries?.Dispose();
+            }
+        }
+
         await (_options.Testimonies?.FlushAsync() ?? Task.CompletedTask).ConfigureAwait(false);
     }
 

@@ -48,6 +48,12 @@ internal sealed record LockSpaceHostOptions
     /// <summary>With one, the member takes interim generations.</summary>
     public ITestimonyStore? Testimonies { get; init; }
 
+    /// <summary>With one, the member keeps a lock summary, and publishes it during maintenance. The host disposes it.</summary>
+    public ISummaryStore? Summaries { get; init; }
+
+    /// <summary>Called with the reason when the member is set aside: hand its locks to a successor, and dispose it.</summary>
+    public Action<string>? OnSetAside { get; init; }
+
     /// <summary>See <see cref="GroupJoinOptions.GraceAfterExit"/>.</summary>
     public TimeSpan GraceAfterExit { get; init; }
 

@@ -2,6 +2,7 @@ using System.Net;
 using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
+using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -61,6 +62,9 @@ public sealed class Lockd : IAsyncDisposable
 
     /// <summary>Where other members reach this one.</summary>
     public IPEndPoint MemberEndPoint => _network.EndPoint;
+
+    /// <summary>It has ended because its node was silent in maintenance. A hand-over lets its clients keep their locks.</summary>
+    internal bool IsSetAside { get; private set; }
 
     internal IEnumerable<LockSpaceHost> Hosts => _spaces.Select(space => space.Host);
 
@@ -280,6 +284,13 @@ public sealed class Lockd : IAsyncDisposable
             KeepsOrphans = true,
             EndHolders = _open.EndHolders,
             Testimonies = new TestimonyFile(settings.ClientSocket, space, _logger),
+            Summaries =
+                rules.RequiredEvidence > Evidence.LeaseExpired ? new SummaryFile(settings.ClientSocket, space, _logger) : null,
+            OnSetAside = reason =>
+            {
+                IsSetAside = true;
+                _ended.TrySetResult(reason);
+            },
             DeadlockInterval = rules.DeadlockInterval,
             GraceAfterExit = settings.FarewellTimeout,
             Holders = rules.Holders,

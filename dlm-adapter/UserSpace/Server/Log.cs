@@ -116,6 +116,12 @@ internal static partial class Log
     public static partial void SpaceRejected(ILogger logger, string space, string reason);
 
     [LoggerMessage(
+        EventId = 4368,
+        Level = LogLevel.Error,
+        Message = "Lock space {Space} has ended: {Reason}; its sessions are dropped, and the other lock spaces go on")]
+    public static partial void SpaceExpelled(ILogger logger, string space, string reason);
+
+    [LoggerMessage(
         EventId = 4353,
         Level = LogLevel.Warning,
         Message = "Can't note the joined lock spaces beside {Socket}, so --max-spaces may refuse a replay: {Reason}")]

@@ -19,6 +19,7 @@ internal static class Program
     private const int ExitCannotStart = 1;
     private const int ExitUsage = 2;
     private const int ExitIncarnationOver = 3;
+    private const int ServeAgain = -1;
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan WaitLoggedEvery = TimeSpan.FromSeconds(30);
 
@@ -165,12 +166,17 @@ internal static class Program
         MemoryLock.Engage();
         try
         {
-            using CancellationTokenSource start = CancellationTokenSource.CreateLinkedTokenSource(cancellation, left.Token);
             bool isPatient = stays || Environment.GetEnvironmentVariable("LOCKD_WAIT") == "forever";
-            start.CancelAfter(isPatient ? Timeout.InfiniteTimeSpan : StartTimeout);
             while (true)
             {
+                using CancellationTokenSource start = CancellationTokenSource.CreateLinkedTokenSource(cancellation, left.Token);
+                start.CancelAfter(isPatient ? Timeout.InfiniteTimeSpan : StartTimeout);
                 int code = await ServeAsync(membershipSocket, settings, logger, signal.Task, start.Token).ConfigureAwait(false);
+                if (code == ServeAgain)
+                {
+                    continue;
+                }
+
                 if (code != 0 || !stays || signal.Task.IsCompleted)
                 {
                     return code;
@@ -213,7 +219,14 @@ internal static class Program
                 await Console.Out.WriteLineAsync("ready").ConfigureAwait(false);
                 await Console.Out.FlushAsync(CancellationToken.None).ConfigureAwait(false);
                 await Task.WhenAny(signal, lockd.Ended, lockd.Drained).ConfigureAwait(false);
-                if (lockd.Ended.IsCompleted)
+                if (lockd.IsSetAside && !signal.IsCompleted)
+                {
+                    Log.Leaving(logger, await lockd.Ended.ConfigureAwait(false));
+                    await lockd.HandOverAsync().ConfigureAwait(false);
+                    return ServeAgain;
+                }
+
+                if (lockd.Ended.IsCompleted && !lockd.IsSetAside)
                 {
                     return lockd.IsMisconfigured ? ExitUsage : ExitIncarnationOver;
                 }

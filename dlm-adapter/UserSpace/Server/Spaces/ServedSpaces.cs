@@ -45,7 +45,11 @@ internal sealed class ServedSpaces(
     private readonly Dictionary<string, SpaceEntry> _entries = [];
     private readonly Dictionary<string, Task> _leaving = [];
     private readonly SpaceMarks _marks = new(settings.ClientSocket, logger);
+
+    // The named lock spaces from which this lockd was expelled. They are joined again without a client.
+    private readonly HashSet<string> _expelled = [];
     private volatile ServedSpace[] _joined = [];
+    private long _rejoinAtMs;
 
     /// <summary>Those that are joined at this moment; the array never changes.</summary>
     public ServedSpace[] Joined => _joined;
@@ -242,6 +246,12 @@ internal sealed class ServedSpaces(
         {
             Log.SpaceRejected(logger, entry.Name, reason); // The name that one client chose must not end the others' sessions.
         }
+        else if (space.Host.IsExpelled && space.Holders.IsTracking && Array.Exists(_joined, other => !other.Host.Loss.IsLost))
+        {
+            // It leaves at once, so that the daemon waits for its holders and publishes what they may hold.
+            Log.SpaceExpelled(logger, entry.Name, reason);
+            entry.Expulsion = Task.Run(() => space.Host.DisposeAsync().AsTask(), CancellationToken.None);
+        }
         else if (!stop.IsCancellationRequested)
         {
             Log.SpaceEnded(logger, entry.Name, reason);
@@ -260,7 +270,8 @@ internal sealed class ServedSpaces(
             }
 
             long now = Environment.TickCount64;
-            foreach (SpaceEntry entry in _entries.Values.Where(entry => entry.IsOnDemand).ToArray())
+            RejoinExpelled(now);
+            foreach (SpaceEntry entry in _entries.Values.Where(entry => entry is { IsOnDemand: true, Expulsion: null }).ToArray())
             {
                 if (isCordoned && entry.HoldsNothing())
                 {
@@ -286,6 +297,29 @@ internal sealed class ServedSpaces(
                     Leave(entry, "it is unused");
                 }
             }
+        }
+    }
+
+    private void RejoinExpelled(long now)
+    {
+        if (now < _rejoinAtMs || stop.IsCancellationRequested)
+        {
+            return;
+        }
+
+        _rejoinAtMs = now + RejoinAfterMs;
+        foreach (SpaceEntry entry in _entries.Values.Where(one => one.Expulsion?.IsCompleted == true && one.IsUnused).ToArray())
+        {
+            Leave(entry, "it was expelled");
+            if (!entry.IsOnDemand)
+            {
+                _expelled.Add(entry.Name);
+            }
+        }
+
+        foreach (string name in _expelled.Where(each => !_entries.ContainsKey(each) && !IsDraining))
+        {
+            _ = Add(name);
         }
     }
 

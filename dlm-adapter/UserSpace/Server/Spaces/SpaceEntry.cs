@@ -24,6 +24,9 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
     /// <summary>When the lock space was first seen to have ended.</summary>
     public long? EndedAtMs { get; set; }
 
+    /// <summary>Takes an expelled member out of its group while lockd goes on; null for any other.</summary>
+    public Task? Expulsion { get; set; }
+
     public long UsedAtMs => Volatile.Read(ref _usedAtMs);
 
     public bool IsUnused => HasNoUserAnd(static host => host.IsUnused);

@@ -91,6 +91,7 @@ internal sealed class SpaceMarks
                 if (_leftovers[space] >= SweepsUntilForgotten)
                 {
                     TestimonyOf(space).Save([]);
+                    Try(() => File.Delete(SummaryFile.PathOf(_socket, space)));
                     Set(space, isJoined: false);
                 }
             }
