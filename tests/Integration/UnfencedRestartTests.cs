@@ -8,7 +8,7 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests;
 
-/// <summary>Real lockds are restarted while a down node can't be fenced. They join the lock space on first use.</summary>
+/// <summary>Real lockds are restarted or absent while a node is not fenced. They join the lock space on first use.</summary>
 public sealed class UnfencedRestartTests : IAsyncDisposable
 {
     private readonly List<Service> _lockds = [];
@@ -72,6 +72,56 @@ public sealed class UnfencedRestartTests : IAsyncDisposable
             await cluster.UntilAsync("the wait for n3", [n1], seen => seen.Groups is [{ State: GroupState.Stopped }]);
             Promise.Kept(!rivals.Any(rival => rival.IsCompletedSuccessfully), "a lock of the unfenced node was given away");
         }
+    }
+
+    [Tier(Tier.Shipped)]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_lockd_that_is_killed_or_silent_in_maintenance_blocks_only_its_locks_and_keeps_them(bool isSilent)
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(
+            each => each with { WithFenceDevices = false, Tolerance = TimeSpan.FromSeconds(5) });
+        (NodeDefinition n1, NodeDefinition n3) = (cluster.Nodes[0], cluster.Nodes[2]);
+        await cluster.UntilAsync("feature level 13", cluster.Nodes, seen => seen.FeatureLevel >= 13);
+        Service[] lockds = await Task.WhenAll(StartAsync(n1), StartAsync(n3));
+        (LockdClient first, LockdClient absent) = (await ConnectAsync(n1), await ConnectAsync(n3));
+        if (isSilent)
+        {
+            await RunningCluster.CtlAsync(n3, "maintenance", n3.Name);
+            await Task.Delay(TimeSpan.FromSeconds(2)); // Nothing shows that the first summary is published.
+        }
+
+        string[] own = Names("own", 8);
+        HeldLock[] kept = await HoldAsync(absent, LockMode.EX, own);
+        if (isSilent)
+        {
+            await lockds[1].SignalAsync("STOP");
+            n3.Power.Hang();
+        }
+        else
+        {
+            await lockds[1].KillAsync();
+        }
+
+        Task<HeldLock>[] rivals = [.. own.Select(name => first.LockAsync(name, LockMode.EX).AsTask())];
+        await HoldAsync(first, LockMode.EX, Names("unused", 20));
+        if (isSilent)
+        {
+            await lockds[1].SignalAsync("CONT");
+            n3.Power.Resume();
+        }
+        else
+        {
+            await StartAsync(n3);
+        }
+
+        await cluster.UntilAsync("n3 is back", [n1], seen => seen.Groups is [{ State: GroupState.Ready, Members.Count: 2 }]);
+        await HoldAsync(absent, LockMode.EX, Names("later", 1));
+        Assert.All(kept, held => Assert.True(held.IsValid));
+        Promise.Kept(!rivals.Any(rival => rival.IsCompletedSuccessfully), "a lock of the absent node was given away");
+        await Task.WhenAll(kept.Select(held => held.DisposeAsync().AsTask()));
+        await Eventually.Ends(Task.WhenAll(rivals), "the locks of n3", Tails);
     }
 
     private static string[] Names(string kind, int count) => [.. Enumerable.Range(0, count).Select(each => $"{kind}{each}")];

@@ -194,7 +194,8 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
                     [.. start.Departed.Select(member => member.ToMember())])
                 {
                     Unfenced = start.Unfenced
-                        .Select(gone => new UnfencedMember(gone.Member.ToMember(), new(gone.LastGeneration)) { Summary = gone.Summary })
+                        .Select(gone =>
+                            new UnfencedMember(gone.Member.ToMember(), new(gone.LastGeneration)) { Summary = gone.Summary })
                         .ToArray(),
                 });
                 break;

@@ -127,6 +127,25 @@ public sealed class HolderTests
         Assert.Equal(("add", 1), (node.Daemon.Calls, node.Daemon.Holders));
     }
 
+    [Tier(Tier.Shipped)]
+    [Fact]
+    public async Task An_expulsion_ends_only_the_sessions_of_its_lock_space_which_is_then_joined_again()
+    {
+        await using TrackedNode node = await TrackedNode.StartAsync(settings => settings with { Spaces = ["s", "cut"] });
+        HeldLock kept = await (await node.ConnectAsync()).LockAsync("r", LockMode.EX);
+        var expelled = node.Others.Cluster.MembersOn(node.Node).Single(each => each.Group == "cut");
+        await using (LockdClient client = await LockdClient.ConnectAsync(node.Socket, "cut"))
+        {
+            HeldLock lost = await client.LockAsync("r", LockMode.EX);
+            expelled.Inner.End("expelled: it is cut off");
+            await Eventually.Holds(() => !lost.IsValid, "the loss");
+        }
+
+        await Eventually.Holds(() => node.Others.Cluster.MembersOf("cut") is [var next] && next.Id != expelled.Id, "a new join");
+        Assert.True(kept.IsValid);
+        Assert.False(node.Lockd.Ended.IsCompleted);
+    }
+
     [Fact]
     public async Task A_process_that_outlives_its_lockd_is_released_through_the_next_when_all_its_clients_have_let_go()
     {

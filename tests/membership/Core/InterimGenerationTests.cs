@@ -162,6 +162,66 @@ public sealed class InterimGenerationTests
         Assert.Equal(TimeSpan.FromSeconds(30), LimitOfPod());
     }
 
+    [Fact]
+    public void A_member_that_has_left_holders_is_absent_once_its_daemon_has_published_its_summary()
+    {
+        ulong[] members = Form();
+        LeaveWithHolder(members[2]);
+        Assert.False(Summarize(new() { Member = members[2], Serial = 1, Summary = "s" }));
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+
+        Assert.True(Summarize(new() { Member = members[2], Summary = "sAAE=", IsFinal = true }));
+        Assert.Equal("sAAE=", Assert.Single(_driver.LastStart.Unfenced).Summary);
+        DepartedMember copy = Assert.Single(SavedForms.ToGroup(SavedForms.Of(Group)).Departed);
+        Assert.Equal(("sAAE=", 3UL), (copy.Summary, copy.SummarizedIn.Value));
+        AcknowledgeAll();
+
+        Join(3);
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+        _driver.LeaveGroup(members[2]);
+        Assert.Equal(members[2], Assert.Single(_driver.LastStart.Departed).Member);
+    }
+
+    [Fact]
+    public void A_summary_of_the_successor_alone_does_not_purge_the_member_whose_locks_it_has_taken_over()
+    {
+        ulong[] members = Form();
+        LeaveWithHolder(members[2]);
+        ulong successor = Join(3);
+        LeaveWithHolder(successor);
+        _driver.LeaveGroup(members[2]);
+
+        Assert.True(Summarize(new() { Member = successor, Summary = "s", IsFinal = true }));
+
+        Assert.Equal([members[2], successor], _driver.LastStart.Unfenced.Select(gone => gone.Member.Member));
+    }
+
+    [Fact]
+    public void A_node_that_is_set_aside_keeps_its_newest_summary_and_defers_no_other_failover()
+    {
+        ulong[] members = Form();
+        _driver.Configure(new() { Node = 3, Maintenance = true });
+        Assert.True(Summarize(new() { Member = members[2], Serial = 2, Summary = "sAAE=" }));
+        Assert.False(Summarize(new() { Member = members[2], Serial = 1, Summary = "s" }));
+        _driver.Apply(new Command { NodeSuspect = new() { Node = 3, Incarnation = _driver.Life(3) } });
+        Assert.False(_driver.Apply(new Command { GroupSetAside = new() { Node = 3, SuspectIndex = 1 } }).Accepted);
+
+        _driver.Apply(new Command { GroupSetAside = new() { Node = 3, SuspectIndex = _driver.Node(3).SuspectIndex } });
+        AcknowledgeAll();
+        _driver.Down(2);
+        _driver.Confirm(2);
+
+        Assert.Equal(members[1], Assert.Single(_driver.LastStart.Departed).Member);
+        Assert.Equal("sAAE=", Assert.Single(_driver.LastStart.Unfenced).Summary);
+        Assert.Contains(new GroupWait(GroupWaitKinds.Suspect, "n3"), GroupWaits.Of(Group, _driver.State));
+    }
+
+    private bool Summarize(GroupSummarize given)
+    {
+        given.Group = "locks";
+        return _driver.Apply(new Command { GroupSummarize = given }).Accepted;
+    }
+
     private TimeSpan LimitOfPod() => AbsenceLimit.Of(_driver.Node(3).Id, _driver.State, MembershipTiming.Lan);
 
     private ulong[] FormWithPod(uint older = 0)

@@ -131,6 +131,25 @@ public sealed class SuspectGroupTests
         Assert.Equal([new GroupWait(GroupWaitKinds.Suspect, "n3")], _driver.Node.WaitsOf(Group, _driver.Now));
     }
 
+    [Theory]
+    [InlineData("s", 1)]
+    [InlineData("", 2)]
+    public void In_maintenance_a_member_with_a_summary_is_set_aside_after_the_tolerance(string summary, int membersLeft)
+    {
+        Begin();
+        Report(2, new() { TakesInterim = true });
+        Report(3, new() { TakesInterim = true });
+        _driver.Commit(new Command { NodeConfigure = new() { Node = 3, Who = "ann", Maintenance = true } });
+        _driver.Commit(new Command { GroupSummarize = new() { Group = "locks", Member = MemberOn(3), Summary = summary } });
+
+        Run(30, 2);
+        Assert.Equal(2, Group.Members.Count);
+        Run(4, 2);
+
+        Assert.Equal(membersLeft, Group.Members.Count);
+        Assert.False(IsPenalized);
+    }
+
     private void RunReachedByOthers(double seconds) => _driver.Run(TimeSpan.FromSeconds(seconds), () =>
     {
         _driver.Hear(2);

@@ -12,6 +12,7 @@ internal sealed class InterimGroup
     private readonly HashSet<NodeId> _withHolders = [];
     private readonly HashSet<MemberId> _acknowledged = [];
     private readonly HashSet<MemberId> _started = [];
+    private readonly Dictionary<MemberId, string> _summaries = [];
     private Generation _generation;
     private ulong _index;
     private bool _isStopped;
@@ -29,6 +30,9 @@ internal sealed class InterimGroup
 
     /// <summary>The members run in pods, so the group does not wait for the successor of one that has left holders.</summary>
     public bool HasPods { get; set; }
+
+    /// <summary>The members keep lock summaries. Needs <see cref="HasPods"/>.</summary>
+    public bool HasSummaries { get; set; }
 
     private UnfencedMember[] Unfenced => [.. _departed.Where(gone => _down.Contains(gone.Member.Node) || IsAbsent(gone))];
 
@@ -55,11 +59,19 @@ internal sealed class InterimGroup
         bool wasMember = _members.Remove(node);
         if (wasMember)
         {
-            _departed.Add(new UnfencedMember(node.Self, _generation));
+            string summary = _summaries.GetValueOrDefault(node.Self.Id, "");
+            summary = summary.Length > 0 || isDown ? summary : node.LastSummary;
+            _departed.Add(new UnfencedMember(node.Self, _generation) { Summary = summary });
         }
 
         Stop(wasMember ? [node.Self.Id] : []);
         TryStart();
+    }
+
+    public bool TrySummarize(InterimNode node, string summary)
+    {
+        _summaries[node.Self.Id] = summary;
+        return _members.Contains(node);
     }
 
     public void Fence(InterimNode node)
@@ -98,7 +110,7 @@ internal sealed class InterimGroup
         UnfencedMember[] unfenced = Unfenced;
         bool isDue = unfenced.Length == 0
             || _members.Exists(each => !_acknowledged.Contains(each.Self.Id))
-            || unfenced.Any(gone => IsAbsent(gone) && gone.LastGeneration == _generation)
+            || unfenced.Any(gone => (IsAbsent(gone) || gone.Summary.Length > 0) && gone.LastGeneration == _generation)
             || (_departed.Count > unfenced.Length && unfenced.Any(gone => HasPods || gone.LastGeneration < _generation));
         if (!_isStopped || _members.Count == 0 || (_withHolders.Count > 0 && !HasPods) || !isDue)
         {

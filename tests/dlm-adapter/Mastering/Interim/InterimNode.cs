@@ -12,6 +12,7 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
 {
     private readonly List<(MemberId Peer, Queue<byte[]> Messages)> _inbox = [];
     private LockSpaceCore? _core;
+    private bool _isPublishing;
 
     public NodeId Id => id;
 
@@ -20,6 +21,11 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
     public bool IsRunning => _core is not null;
 
     public bool IsExiting { get; private set; }
+
+    public bool IsMaintained { get; set; } = id.Value % 2 == 1;
+
+    /// <summary>The lock summary that its last member has left.</summary>
+    public string LastSummary { get; private set; } = "";
 
     public bool HasInput => IsRunning && (Changes.Count > 0 || _inbox.Exists(link => link.Messages.Count > 0));
 
@@ -42,6 +48,12 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
         Changes.Clear();
         Core.Mutate(mutation);
         Core.LoadTestimonies(File);
+        _isPublishing = false;
+        if (group.HasSummaries)
+        {
+            Core.KeepSummary(file: null);
+        }
+
         foreach (InterimLock held in Locks)
         {
             Request(held, held.Held!.Value);
@@ -71,6 +83,7 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
             CarryOut();
         }
 
+        LastSummary = _core?.Summary?.Text ?? "";
         (_core, IsExiting) = (null, false);
         _inbox.Clear();
         Locks.RemoveAll(each => each.Held is null);
@@ -96,6 +109,12 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
         {
             (MemberId peer, Queue<byte[]> messages) = links[random.Next(links.Count)];
             Core.Receive(peer, LockMessageCodec.Decode(messages.Dequeue()), group.Now);
+        }
+
+        if (!_isPublishing && Core.NextSummary(IsMaintained, group.Now) is { } next)
+        {
+            _isPublishing = true;
+            Changes.Enqueue(_ => Publish(next.Text));
         }
 
         CarryOut();
@@ -132,6 +151,19 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
     }
 
     public void ReleaseAll() => Locks.FindAll(each => each.Parent is null).ForEach(Release);
+
+    // The commit and its answer are steps of their own.
+    private void Publish(string summary)
+    {
+        if (group.TrySummarize(this, summary))
+        {
+            Changes.Enqueue(core =>
+            {
+                _isPublishing = false;
+                core.ConfirmSummary(group.Now);
+            });
+        }
+    }
 
     private void Request(InterimLock wanted, LockMode mode)
     {

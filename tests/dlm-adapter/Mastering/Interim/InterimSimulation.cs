@@ -46,10 +46,12 @@ internal sealed class InterimSimulation
         int seed,
         InterimMutation mutation = default,
         bool hasPods = false,
-        Func<LockSpaceOptions, LockSpaceOptions>? adjust = null)
+        Func<LockSpaceOptions, LockSpaceOptions>? adjust = null,
+        bool hasSummaries = false)
     {
         InterimSimulation simulation = new(seed, mutation, adjust);
-        simulation._group.HasPods = hasPods;
+        simulation._group.HasPods = hasPods || hasSummaries;
+        simulation._group.HasSummaries = hasSummaries;
         try
         {
             simulation.Run();
@@ -67,6 +69,7 @@ internal sealed class InterimSimulation
         StartAll();
         for (int round = 0; round < Rounds; round++)
         {
+            _group.Nodes[round % _group.Nodes.Count].IsMaintained ^= true;
             int faults = _random.Next(1, 6);
             for (int left = StepsInRound; left > 0; left--)
             {
@@ -79,7 +82,12 @@ internal sealed class InterimSimulation
             StartAll();
         }
 
-        if (_group.HasPods)
+        if (_group.HasSummaries)
+        {
+            CompareWithSummary(isSilent: false);
+            CompareWithSummary(isSilent: true);
+        }
+        else if (_group.HasPods)
         {
             CompareWithAbsentHolders();
         }
@@ -151,7 +159,8 @@ internal sealed class InterimSimulation
                 Fence(node);
             }
         }
-        else if (_group.HasPods && node is { IsRunning: true, IsExiting: false } && _random.Next(3) > 0)
+        else if (_group.HasPods && node is { IsRunning: true, IsExiting: false }
+            && _random.Next(3) > (_group.HasSummaries ? 1 : 0))
         {
             node.Declare();
         }
@@ -230,6 +239,49 @@ internal sealed class InterimSimulation
             Settle();
         }
 
+        RequireOnlyHeldBlocked(absent);
+        StartAll();
+    }
+
+    // A member is killed, or falls silent in maintenance. Another node fails with it, and so gives no testimony.
+    private void CompareWithSummary(bool isSilent)
+    {
+        InterimNode absent = _group.Nodes[0];
+        absent.IsMaintained = isSilent;
+        for (int left = StepsInRound / 4; left > 0; left--)
+        {
+            Step(faults: 0);
+        }
+
+        // A published summary drops a released name within two seconds.
+        for (int left = 4; left > 0; left--)
+        {
+            _group.Now += TimeSpan.FromSeconds(1);
+            Settle();
+        }
+
+        if (!isSilent)
+        {
+            absent.Locks.FindAll(each => each.Held is null).ForEach(absent.Release);
+            Settle();
+            absent.Exit();
+        }
+
+        _group.Depart(absent, isDown: isSilent);
+        if (_group.Nodes.Count > 2)
+        {
+            _group.Depart(_group.Nodes[1], isDown: true);
+            Fence(_group.Nodes[1]);
+        }
+
+        Settle();
+        RequireOnlyHeldBlocked([absent]);
+        _group.Nodes.FindAll(_group.IsDown).ForEach(Fence);
+        StartAll();
+    }
+
+    private void RequireOnlyHeldBlocked(List<InterimNode> absent)
+    {
         HashSet<string> granted = FindGrantable();
         foreach (string name in _names)
         {
@@ -239,8 +291,6 @@ internal sealed class InterimSimulation
                 _group.Violations.Add($"L6: {name} is blocked, but no absent node holds it");
             }
         }
-
-        StartAll();
     }
 
     private string DescribeBlocked(string probe)

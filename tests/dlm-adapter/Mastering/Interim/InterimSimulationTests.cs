@@ -19,12 +19,18 @@ public sealed class InterimSimulationTests
     [Fact]
     public void An_absent_pod_blocks_only_what_its_users_hold_and_they_keep_it() => RunSeeds(40, hasPods: true);
 
+    [Fact]
+    public void A_killed_or_silent_member_blocks_only_what_its_summary_names() => RunSeeds(40, hasSummaries: true);
+
     [Tier(Tier.Full)]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Nor_under_many_seeds(bool hasPods) => RunSeeds(
-        int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture), hasPods);
+    [InlineData(true, true)]
+    public void Nor_under_many_seeds(bool hasPods, bool hasSummaries = false) => RunSeeds(
+        int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture),
+        hasPods,
+        hasSummaries);
 
     [Tier(Tier.Shipped)]
     [Theory]
@@ -42,13 +48,22 @@ public sealed class InterimSimulationTests
             .SelectMany(seed => InterimSimulation.Run(seed, Enum.Parse<InterimMutation>(mutation), hasPods).Violations),
         violation => violation.StartsWith(promise, StringComparison.Ordinal));
 
-    private static void RunSeeds(int seeds, bool hasPods = false)
+    [Tier(Tier.Shipped)]
+    [Theory]
+    [InlineData(nameof(InterimMutation.LockBeyondSummary), "S3")]
+    [InlineData(nameof(InterimMutation.IgnoreSummaries), "L6")]
+    public void A_fault_in_summaries_is_caught(string mutation, string promise) => Assert.Contains(
+        Enumerable.Range(1, MaxSeedsForMutant).SelectMany(
+            seed => InterimSimulation.Run(seed, Enum.Parse<InterimMutation>(mutation), hasSummaries: true).Violations),
+        violation => violation.StartsWith(promise, StringComparison.Ordinal));
+
+    private static void RunSeeds(int seeds, bool hasPods = false, bool hasSummaries = false)
     {
         HashSet<string> seen = [];
         List<string> failed = [];
         for (int seed = 1; seed <= seeds && failed.Count < 10; seed++)
         {
-            InterimGroup run = InterimSimulation.Run(seed, hasPods: hasPods);
+            InterimGroup run = InterimSimulation.Run(seed, hasPods: hasPods, hasSummaries: hasSummaries);
             failed.AddRange(run.Violations.Take(1).Select(violation => $"seed {seed}: {violation}"));
             seen.UnionWith(run.Seen);
         }

@@ -272,6 +272,10 @@ internal sealed class ToyLockHolder
         {
             _stopsWhileJoining.Add(stop);
         }
+        else if (stop.Departed.Contains(Id.Value) && stop.Reason.StartsWith(LockSummary.SetAside, StringComparison.Ordinal))
+        {
+            _inbox.Post(() => Exit("it leaves its clients to a successor"));
+        }
         else if (stop.Departed.Contains(Id.Value))
         {
             EndStay(stop.Reason);

@@ -64,7 +64,10 @@ internal sealed class LockMember
         if (change.GroupStart is { } start && start.Members.Any(member => member.Member == Core.Self.Value))
         {
             UnfencedMember[] unfenced =
-                [.. start.Unfenced.Select(each => new UnfencedMember(MembersOf([each.Member])[0], new(each.LastGeneration)))];
+            [
+                .. start.Unfenced.Select(each =>
+                    new UnfencedMember(MembersOf([each.Member])[0], new(each.LastGeneration)) { Summary = each.Summary }),
+            ];
             Step(now => Core.Start(new(start.Generation), MembersOf(start.Members), MembersOf(start.Departed), unfenced, now));
         }
         else if (change.GroupStop is { } stop && !stop.Departed.Contains(Core.Self.Value))

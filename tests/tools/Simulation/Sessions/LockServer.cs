@@ -14,6 +14,7 @@ internal sealed class LockServer(World world, LockMember member, UserLocks users
 {
     private readonly RandomStream _random = world.Stream($"sessions of {member.Process.Endpoint}");
     private readonly List<ServedSession> _sessions = [];
+    private readonly ServerSummaries _summaries = new(world, member);
 
     public LockMember Member => member;
 
@@ -33,6 +34,7 @@ internal sealed class LockServer(World world, LockMember member, UserLocks users
         node.Server = this;
         Record.Member = Self;
         member.Core.Mutate(world.Mutant.Interim);
+        member.Core.KeepSummary(file: null);
         member.Core.LoadTestimonies(world.Mutant.DropsTestimonies ? [] : node.Testimonies);
         foreach (RecordedSession recorded in Record.Unplaced.ToArray())
         {
@@ -51,6 +53,7 @@ internal sealed class LockServer(World world, LockMember member, UserLocks users
     public void End()
     {
         node.Server = null;
+        _summaries.End();
 
         // One that is killed has no last step. One that ends by itself testifies if a node is suspect, and may do so at any time.
         if (member.Process.HasEnded && _random.Chance(0.5))
@@ -80,6 +83,7 @@ internal sealed class LockServer(World world, LockMember member, UserLocks users
 
     public void Tick()
     {
+        _summaries.Tick();
         foreach (ServedSession ended in _sessions.FindAll(each => !each.Client.IsAlive))
         {
             _sessions.Remove(ended);
