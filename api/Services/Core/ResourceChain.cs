@@ -5,6 +5,7 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>
 /// What this node knows of each resource of a service, and which action comes next. A resource that may have run counts as
 /// stopped only after a stop has succeeded and a check has confirmed it, and while the kernel has no leftover of it.
+/// A check that fails for lack of an earlier resource, such as a disk, need not confirm the stop of what was never seen to run.
 /// </summary>
 /// <param name="count">The number of resources.</param>
 /// <param name="inherited">The phase in which a former supervisor left this node's claim; null if there is no claim.</param>
@@ -56,6 +57,9 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         return chain;
     }
 
+    /// <summary>Whether what is not stopped may be a copy that is worth keeping, and not only a probe that can't work.</summary>
+    public bool MayBeAdopted => !IsBlocked && _links.Any(link => link.Mark != Mark.Stopped && !link.LacksPrerequisite);
+
     public bool IsVerifying(int index) => _links[index].Mark == Mark.Unverified;
 
     public (int Index, ResourceAction Action)? NextProbe() =>
@@ -75,17 +79,27 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     }
 
     /// <returns>Whether the action counts as a failure.</returns>
-    public bool Take(int index, ResourceAction action, ResourceOutcome outcome, bool hasLeftover, bool hasTimeLeft)
+    public bool Take(int index, ResourceAction action, ResourceResult result, bool hasTimeLeft)
     {
+        (ResourceOutcome outcome, bool hasLeftover) = (result.Outcome, result.Leftover is not null);
         if (Mutants.IsOn(mutations, SupervisorMutations.IgnoreLeftover))
         {
             hasLeftover = false;
         }
 
         Link link = _links[index];
+        bool isError = result.WasCalled && !hasLeftover && outcome is ResourceOutcome.Failed or ResourceOutcome.Unusable;
         if (link.Mark == Mark.Unknown)
         {
+            link.WasAbsent = outcome == ResourceOutcome.NotRunning && !hasLeftover;
+            link.LacksPrerequisite = isError && _links.Take(index).Any(earlier => earlier.WasAbsent);
             return TakeProbe(link, outcome, hasLeftover);
+        }
+
+        link.LacksPrerequisite &= action != ResourceAction.Start && !link.HasRun;
+        if (link is { Mark: Mark.Unverified, LacksPrerequisite: true } && isError)
+        {
+            outcome = ResourceOutcome.NotRunning;
         }
 
         if (action == ResourceAction.Stop || link.Mark == Mark.Unverified)
@@ -176,5 +190,11 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         public bool HasHung { get; set; }
 
         public bool WasRefused { get; set; }
+
+        /// <summary>Its first probe has found it cleanly stopped.</summary>
+        public bool WasAbsent { get; set; }
+
+        /// <summary>Its first probe has failed while an earlier resource was absent, and it has not run since.</summary>
+        public bool LacksPrerequisite { get; set; }
     }
 }

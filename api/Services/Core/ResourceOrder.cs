@@ -17,6 +17,9 @@ public sealed record ResourceOrder(string Service, ResourceSpec Resource, Resour
 
     /// <summary>Whether this node neither holds the service nor may run it. A name may mean something else here.</summary>
     public bool IsForeign { get; init; }
+
+    /// <summary>This node's name in the cluster; null if it is not known.</summary>
+    public string? Node { get; init; }
 }
 
 public enum ResourceAction

@@ -121,6 +121,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 
             var order = new ResourceOrder(service.Name, resource, step.Action, spec.CheckEveryMs ?? 0)
             {
+                Node = here.Host.Name,
                 Earlier = [.. spec.Resources.Take(step.Index)],
                 IsForeign = !holds && !ServicePlacement.Allows(service, here.Host.Name),
             };
@@ -155,7 +156,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             : result.Outcome;
         StopSetback? setback = isStopping ? _stopTimer.Take(action.Order.Action, result) : null;
         bool hasTimeLeft = setback == StopSetback.HasTimeLeft;
-        bool hasFailed = chain.Take(action.Index, action.Order.Action, outcome, result.Leftover is not null, hasTimeLeft);
+        bool hasFailed = chain.Take(action.Index, action.Order.Action, result with { Outcome = outcome }, hasTimeLeft);
         _failures.Obstacle = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Obstacle;
         _isOwnCopy |= action.Order.Action == ResourceAction.Start
             || (action.Order.Action == ResourceAction.Check && ServicePlacement.CopyBeside(service, here.Host.Name) is null);
@@ -165,14 +166,13 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");
-            bool isMissing = result is { WasCalled: false, Outcome: ResourceOutcome.Unusable };
             if (hasTimeLeft || setback == StopSetback.Unconfirmed || (isStopping && result.Leftover is not null))
             {
                 _failures.Obstacle = problem;
             }
             else
             {
-                _failures.Add(service.Definition, problem, isFinal: isStopping || isMissing);
+                _failures.Add(service.Definition, problem, isFinal: isStopping || result.Outcome == ResourceOutcome.Unusable);
             }
 
             _stopAt = isStopping ? here.Now + (chain.IsBlocked ? s_blockedRetry : s_stopRetry) : _stopAt;
@@ -223,7 +223,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         }
 
         // A copy that may be adopted runs on. Any other is stopped, once an accepted report shows that the list is not stale.
-        if (!holds && ((isWanted && !chain.IsBlocked) || !_hasReported))
+        if (!holds && ((isWanted && chain.MayBeAdopted) || !_hasReported))
         {
             return null;
         }
@@ -280,7 +280,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         if (awaitsChecks || !chain.IsStopped)
         {
             _freeSince = null;
-            return !awaitsChecks && !chain.IsBlocked;
+            return !awaitsChecks && chain.MayBeAdopted;
         }
 
         List<string> nodes = _failures.IsTrying

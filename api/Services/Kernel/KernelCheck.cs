@@ -21,6 +21,18 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
 
     private readonly ConcurrentDictionary<string, Task<string?>> _searches = new();
 
+    /// <summary>The resource that mounts the file system with this file; null if none does.</summary>
+    public static ResourceSpec? DiskOf(string file, IEnumerable<ResourceSpec> resources) => resources.LastOrDefault(each =>
+        ServiceRules.SplitAgent(each.Agent ?? "")?.Type == "Filesystem"
+        && each.Parameters?.GetValueOrDefault("directory") is { Length: > 1 } folder
+        && file.StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal));
+
+    /// <summary>Whether a command is on an earlier resource's disk, which nothing on this machine uses.</summary>
+    public async Task<bool> IsOnReleasedDiskAsync(ResourceOrder order, string program) =>
+        DiskOf(program, order.Earlier) is { } disk
+        && FootprintOf(disk, order.IsForeign) is not null
+        && await FindAsync(order with { Resource = disk, Earlier = [] }).ConfigureAwait(false) is null;
+
     /// <summary>What is left of a resource; null if nothing is, or if the kernel knows nothing of its kind.</summary>
     public Task<string?> FindAsync(ResourceOrder order) => RunAsync(order, s_moment, removes: false);
 

@@ -71,6 +71,7 @@ internal static class AgentValidation
             start.Environment[name] = value;
         }
 
+        start.Environment["OCF_RESKEY_CRM_meta_name"] = Verb;
         try
         {
             return await ChildProcess.RunAsync(start, "", timeout, killTree: true).ConfigureAwait(false);

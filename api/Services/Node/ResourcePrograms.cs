@@ -18,6 +18,12 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
 {
     public const string Systemctl = "systemctl";
 
+    /// <summary>The exit code of OCF 1.1 for a resource that runs, but is more likely to fail.</summary>
+    public const int Degraded = 190;
+
+    /// <summary>That of Pacemaker 2.1.5. Some agents compare it, and fail without one.</summary>
+    private const string FeatureSet = "3.16.2";
+
     private const string DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     // The agents' folders for their own state, which nodes that share a machine must not share.
@@ -41,7 +47,10 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
         return (order.Resource, code) switch
         {
             ({ Unit: not null }, 0) when isCheck => StateOfUnit(lines),
-            (_, 0) => ResourceOutcome.Success,
+            (_, 0) or ({ Agent: not null }, Degraded) => ResourceOutcome.Success,
+
+            // Promoted: it surely runs, but in a role that no check expects.
+            ({ Agent: not null }, 8 or 191) when order.Action == ResourceAction.Probe => ResourceOutcome.Success,
             ({ Unit: not null }, 5) => ResourceOutcome.Unusable,
             ({ Agent: not null }, >= 2 and <= 6) => ResourceOutcome.Unusable,
             ({ Agent: not null }, 7) when isCheck => ResourceOutcome.NotRunning,
@@ -73,7 +82,7 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
 
         if (resource.Unit is { } unit)
         {
-            string option = verb is null ? "--property=ActiveState,ControlGroup" : "--no-ask-password";
+            string option = verb is null ? "--property=ActiveState,ControlGroup,SubState,Job" : "--no-ask-password";
             return [Find(Systemctl), verb ?? "show", option, "--", unit];
         }
 
@@ -141,12 +150,20 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
             long timeout = (long)TimeoutOf(order).TotalMilliseconds;
             variables["OCF_RESKEY_CRM_meta_interval"] = interval.ToString(CultureInfo.InvariantCulture);
             variables["OCF_RESKEY_CRM_meta_timeout"] = timeout.ToString(CultureInfo.InvariantCulture);
+            variables["OCF_RESKEY_CRM_meta_name"] = CommandOf(order)[1];
+            variables["OCF_RESKEY_CRM_meta_on_node"] = order.Node ?? Environment.MachineName;
+            variables["OCF_RESKEY_crm_feature_set"] = FeatureSet;
             variables["OCF_RESOURCE_INSTANCE"] = $"{order.Service}.{order.Resource.Name}";
             variables["OCF_RESOURCE_PROVIDER"] = agent.Provider;
             variables["OCF_RESOURCE_TYPE"] = agent.Type;
             variables["OCF_RA_VERSION_MAJOR"] = "1";
-            variables["OCF_RA_VERSION_MINOR"] = "0";
+            variables["OCF_RA_VERSION_MINOR"] = "1";
             variables["OCF_EXIT_REASON_PREFIX"] = ResourceRunner.ReasonPrefix;
+            if (variables.TryGetValue("OCF_RESKEY_OCF_CHECK_LEVEL", out string? level))
+            {
+                variables["OCF_CHECK_LEVEL"] = level;
+            }
+
             if (agent.Type == "IPaddr2" && order.Action is ResourceAction.Probe or ResourceAction.Stop)
             {
                 LocateAddress(variables);

@@ -30,7 +30,11 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     private static readonly TimeSpan s_moment = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Dictionary<string, string>> _lastSecrets = new();
+    private readonly ConcurrentDictionary<string, bool> _degraded = new();
+    private readonly PendingUnits _pending = new();
     private readonly KernelCheck _kernel = new(programs, log);
+
+    static ResourceRunner() => Libc.RestoreSigpipeForChildren();
 
     /// <summary>A program's output without its secrets.</summary>
     public static string[] LinesOf(string text, Dictionary<string, string> secrets)
@@ -64,12 +68,16 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             string[] command = programs.CommandOf(order);
             if (!File.Exists(command[0]))
             {
-                return new(ResourceOutcome.Unusable, $"{command[0]} is not installed", WasCalled: false);
+                bool isAway = isSettled && order.Action != ResourceAction.Start
+                    && await _kernel.IsOnReleasedDiskAsync(order, command[0]).ConfigureAwait(false);
+                return isAway
+                    ? new ResourceResult(isStop ? ResourceOutcome.Success : ResourceOutcome.NotRunning)
+                    : new ResourceResult(ResourceOutcome.Unusable, $"{command[0]} is not installed", WasCalled: false);
             }
 
             MonotonicTime deadline = BootTime.Now + ResourcePrograms.TimeoutOf(order);
             bool isHarmless = !isSettled || order.Action is ResourceAction.Probe or ResourceAction.Check;
-            Task<ResourceResult> action = RunAsync(order, command, SecretsOf(order), isHarmless ? harmless : record);
+            Task<ResourceResult> action = CallAsync(order, command, SecretsOf(order), isHarmless ? harmless : record);
             if (isStop)
             {
                 await _kernel.AssistAsync(order, action).ConfigureAwait(false);
@@ -89,7 +97,9 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                 await _kernel.ClearAsync(order, deadline - BootTime.Now).ConfigureAwait(false);
             }
 
-            bool seemsStopped = result.Outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable;
+            // A failed probe may be excused by the absence of an earlier resource.
+            bool seemsStopped = result.Outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable
+                || (result.Outcome == ResourceOutcome.Failed && order.Earlier.Count > 0);
             return order.Action == ResourceAction.Probe && seemsStopped
                 ? result with { Leftover = await _kernel.FindAsync(order).ConfigureAwait(false) }
                 : result;
@@ -104,7 +114,24 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
     }
 
-    private async Task<ResourceResult> RunAsync(
+    /// <summary>A check of a pending unit passes, so that it holds up no move. A probe must wait for the outcome.</summary>
+    private async Task<ResourceResult> CallAsync(
+        ResourceOrder order, string[] command, Dictionary<string, string> secrets, ActionRecord record)
+    {
+        while (true)
+        {
+            ResourceResult? result = await CallOnceAsync(order, command, secrets, record).ConfigureAwait(false);
+            if (result is not null || order.Action == ResourceAction.Check)
+            {
+                return result ?? new ResourceResult(ResourceOutcome.Success);
+            }
+
+            await Task.Delay(s_moment).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>Null for a pending unit.</returns>
+    private async Task<ResourceResult?> CallOnceAsync(
         ResourceOrder order, string[] command, Dictionary<string, string> secrets, ActionRecord record)
     {
         // A daemon may go on appending to the file of its start, so each action empties that. The other actions, whose output
@@ -139,13 +166,26 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
 
         string[] lines = LinesOf(TextOf(output), secrets);
+        if (_pending.IsPending(order, lines, BootTime.Now))
+        {
+            return null;
+        }
+
+        string name = $"{order.Service}.{order.Resource.Name}";
+        bool isDegraded = hasExited && order.Resource.Agent is not null && child.ExitCode == ResourcePrograms.Degraded;
+        if (isDegraded && !_degraded.GetValueOrDefault(name))
+        {
+            await log.WriteLineAsync($"{name}: runs, but is degraded. {lines.LastOrDefault()}".TrimEnd()).ConfigureAwait(false);
+        }
+
+        _degraded[name] = isDegraded;
         ResourceOutcome outcome = hasExited ? ResourcePrograms.OutcomeOf(order, child.ExitCode, lines) : ResourceOutcome.TimedOut;
         if (order.Action is ResourceAction.Start or ResourceAction.Stop
             || outcome is not (ResourceOutcome.Success or ResourceOutcome.NotRunning))
         {
             foreach (string line in lines.TakeLast(MaxLoggedLines))
             {
-                await log.WriteLineAsync($"{order.Service}.{order.Resource.Name}: {line}").ConfigureAwait(false);
+                await log.WriteLineAsync($"{name}: {line}").ConfigureAwait(false);
             }
         }
 

@@ -93,7 +93,8 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
             else
             {
                 string[] files = [resource.Start?[0] ?? "", resource.Stop?[0] ?? "", resource.Check?[0] ?? ""];
-                errors.AddRange(files.Distinct().Where(file => !IsProgram(file)).Select(file => $"{file} is no executable file"));
+                errors.AddRange(files.Distinct().Where(file => KernelCheck.DiskOf(file, earlier) is null && !IsProgram(file))
+                    .Select(file => $"{file} is no executable file"));
             }
 
             programs.SecretsOf(resource);

@@ -3,7 +3,7 @@ using Cluster.Api.Contract;
 
 namespace Cluster.Api.Planning.Supervision;
 
-/// <summary>Finds addresses and mounts that can't work, or whose stop would take from a node what it needs itself.</summary>
+/// <summary>Finds resources that can't work, or whose stop would take from a node what it needs itself.</summary>
 public static class HarmfulResources
 {
     private static readonly string[] s_systemFolders = ["/", "/dev", "/etc", "/proc", "/run", "/sys", "/usr", "/var"];
@@ -13,7 +13,7 @@ public static class HarmfulResources
     /// <summary>One text for each such resource of a normalized service, given the nodes' own addresses.</summary>
     public static IEnumerable<string> Of(ServiceSpec spec, IReadOnlyList<(string Node, IPAddress Address)> members) =>
         from resource in spec.Resources!
-        let problem = AddressProblem(resource, members) ?? MountProblem(resource)
+        let problem = AddressProblem(resource, members) ?? MountProblem(resource) ?? AgentProblem(resource)
         where problem is not null
         select $"{resource.Name}: {problem}";
 
@@ -37,6 +37,11 @@ public static class HarmfulResources
             ? $"the cluster reaches {owner} at its address, and a stop would cut that node off; choose a free address"
             : null;
     }
+
+    private static string? AgentProblem(ResourceSpec resource) =>
+        PacemakerAgents.AlternativeTo(resource.Agent ?? "", name => resource.Parameters?.GetValueOrDefault(name)) is { } other
+            ? $"{resource.Agent} can't work without Pacemaker; instead, {other}"
+            : null;
 
     private static string? MountProblem(ResourceSpec resource) =>
         ServiceRules.SplitAgent(resource.Agent ?? "")?.Type == "Filesystem"

@@ -8,6 +8,7 @@ internal static unsafe partial class Libc
     public const int SIGINT = 2;
     public const int SIGKILL = 9;
     public const int SIGUSR2 = 12;
+    public const int SIGPIPE = 13;
     public const int SIGTERM = 15;
     public const int SIGCONT = 18;
     public const int SIGSTOP = 19;
@@ -29,6 +30,18 @@ internal static unsafe partial class Libc
         }
 
         return set;
+    }
+
+    /// <summary>
+    /// The runtime ignores SIGPIPE, which child processes inherit. A handler that does nothing has the same effect on this
+    /// process, and exec resets it. Managed code can't be a handler, so getpid(2) is.
+    /// </summary>
+    public static void RestoreSigpipeForChildren()
+    {
+        if (NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "getpid", out nint handler))
+        {
+            _ = signal(SIGPIPE, handler);
+        }
     }
 
     [LibraryImport(Library, SetLastError = true)]

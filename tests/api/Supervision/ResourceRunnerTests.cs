@@ -26,6 +26,7 @@ public sealed class ResourceRunnerTests : IDisposable
         """;
 
     private static readonly ResourceSpec s_toy = new() { Name = "toy", Agent = "ocf:heartbeat:Toy" };
+    private static readonly ResourceSpec s_unit = new() { Name = "db", Unit = "db" };
 
     private readonly TemporaryFolder _root = new();
     private readonly StringWriter _log = new();
@@ -62,6 +63,9 @@ public sealed class ResourceRunnerTests : IDisposable
     [Theory]
     [InlineData(ResourceAction.Check, 7, ResourceOutcome.NotRunning)]
     [InlineData(ResourceAction.Check, 1, ResourceOutcome.Failed)]
+    [InlineData(ResourceAction.Check, 190, ResourceOutcome.Success)]
+    [InlineData(ResourceAction.Check, 191, ResourceOutcome.Failed)]
+    [InlineData(ResourceAction.Probe, 8, ResourceOutcome.Success)]
     [InlineData(ResourceAction.Start, 7, ResourceOutcome.Failed)]
     [InlineData(ResourceAction.Start, 6, ResourceOutcome.Unusable)]
     public async Task Its_exit_code_decides(ResourceAction action, int code, ResourceOutcome outcome)
@@ -195,7 +199,48 @@ public sealed class ResourceRunnerTests : IDisposable
     {
         _root.Script("systemctl", $"#!/bin/sh\nprintf '%s\\n' {properties}\n");
 
-        Assert.Equal(outcome, (await RunAsync(new ResourceSpec { Name = "db", Unit = "db" }, ResourceAction.Check)).Outcome);
+        Assert.Equal(outcome, (await RunAsync(s_unit with { CheckTimeoutMs = 2500 }, ResourceAction.Probe)).Outcome);
+    }
+
+    [Fact]
+    public async Task A_unit_that_restarts_passes_its_check_and_a_probe_waits_for_it()
+    {
+        string calls = _root["calls"];
+        _root.Script(
+            "systemctl",
+            $"#!/bin/sh\necho >>{calls}\n[ $(wc -l <{calls}) = 3 ] && echo ActiveState=active || echo ActiveState=activating\n");
+
+        Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_unit, ResourceAction.Check)).Outcome);
+        Assert.Single(await File.ReadAllLinesAsync(calls));
+        Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_unit, ResourceAction.Probe)).Outcome);
+    }
+
+    [Fact]
+    public async Task An_agent_gets_the_variables_and_signals_that_Pacemaker_gives()
+    {
+        Agent("""
+            sh -c 'kill -PIPE $$'
+            echo $? $OCF_RA_VERSION_MINOR $OCF_CHECK_LEVEL $OCF_RESKEY_CRM_meta_name $OCF_RESKEY_CRM_meta_on_node >call
+            exit 190
+            """);
+        var runner = new ResourceRunner(Local, _root.Path, _log);
+        var check = new ResourceOrder("web", s_toy with { Parameters = Map("OCF_CHECK_LEVEL", "10") }, ResourceAction.Check, 1);
+
+        await runner.RunAsync(check);
+        await runner.RunAsync(check with { Node = "n2" });
+
+        Assert.Equal("141 1 10 monitor n2\n", await File.ReadAllTextAsync(_root["call"]));
+        Assert.Single(_log.ToString().Split('\n'), line => line.Contains("is degraded", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_command_may_be_on_the_disk_of_an_earlier_resource()
+    {
+        var disk = new ResourceSpec { Name = "disk", Agent = "Filesystem", Parameters = Map("directory", "/srv/db") };
+        var app = new ResourceSpec { Name = "app", Start = ["/srv/db/app"], Stop = ["/srv/db/app"], Check = ["/srv/db/app"] };
+
+        Assert.DoesNotContain("app: /srv/db/app is no executable file", Review(disk, app).Errors);
+        Assert.Contains("app: /srv/db/app is no executable file", Review(app, disk).Errors);
     }
 
     [Fact]
