@@ -21,7 +21,8 @@ internal static class ImportReport
         ];
         List<string> services = cluster.Services.Count > 0 ? ["", "Services, with their resources in start order:"] : [];
         services.AddRange(cluster.Services.Select(
-            service => $"  {service.Key}: {string.Join(", ", service.Value.Resources!.Select(resource => resource.Name))}"));
+            service => $"  {service.Key}: {string.Join(", ", service.Value.Resources!.Select(resource => resource.Name))}"
+                + (service.Value.Stopped == true ? " (stopped)" : "")));
         string next = $"Next: clusterctl init -f {Path.Combine(folder, ImportYaml.ClusterFile)}";
         return Words.Lines([.. summary, .. services, .. NoteLines(cluster.Notes), "", next, .. ServiceSteps(cluster, folder)]);
     }

@@ -77,11 +77,18 @@ internal static class ImportYaml
             lines.Add($"  {Scalar(name)}:");
             lines.AddRange(service.Nodes is { } nodes ? [$"    nodes: {Sequence(nodes)}"] : []);
             lines.AddRange(service.Prefer is { } prefer ? [$"    prefer: {Sequence(prefer)}"] : []);
+            Add(lines, "stopped", service.Stopped);
             Add(lines, "failback", service.Failback);
             Add(lines, "restarts", service.Restarts);
             Add(lines, "checkEvery", Time(service.CheckEveryMs));
             Add(lines, "onStopFailure", service.OnStopFailure == StopFailurePolicy.Block ? "block" : null);
             Add(lines, "noQuorum", service.NoQuorum == ServiceQuorumPolicy.Stop ? "stop" : null);
+            if (service.Conditions is { } conditions)
+            {
+                lines.Add("    conditions:");
+                lines.AddRange(conditions.Select(condition => $"      - {ConditionLine(condition)}"));
+            }
+
             lines.Add("    resources:");
             lines.AddRange(service.Resources!.SelectMany(ResourceLines).Select(line => $"    {line}"));
         }
@@ -89,11 +96,24 @@ internal static class ImportYaml
         return string.Join('\n', lines) + "\n";
     }
 
+    private static string ConditionLine(ConditionSpec condition) => condition switch
+    {
+        { Unit: { } unit } => $"unit: {Scalar(unit)}",
+        { Link: { } link } => $"link: {Scalar(link)}",
+        { Ping: { } hosts } => $"ping: {Sequence(hosts)}",
+        _ => $"check: {Sequence(condition.Check!)}",
+    };
+
     private static List<string> ResourceLines(ResourceSpec resource)
     {
         List<string> lines = [$"  - name: {Scalar(resource.Name!)}"];
         Add(lines, "agent", resource.Agent);
         Add(lines, "unit", resource.Unit);
+        if (resource is { Start: { } start, Stop: { } stop, Check: { } check })
+        {
+            lines.AddRange([$"    start: {Sequence(start)}", $"    stop: {Sequence(stop)}", $"    check: {Sequence(check)}"]);
+        }
+
         AddMap(lines, "parameters", resource.Parameters!.Select(each => (each.Key, Scalar(each.Value))));
         AddMap(lines, "secrets", resource.Secrets!.Select(each => (each.Key, Scalar(each.Value))));
         Add(lines, "startTimeout", Time(resource.StartTimeoutMs));

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using Cluster.Api.Cli.Import.Sources;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 
 namespace Cluster.Api.Cli.Import.Translation;
 
@@ -9,16 +10,12 @@ internal static class ResourceAgents
 {
     private static readonly string[] s_unitTypes = [".service", ".socket", ".mount", ".timer", ".path"];
 
-    // They keep node attributes or promotion scores in the CIB.
-    private static readonly string[] s_needPacemaker =
-    [
-        "ClusterMon", "NodeUtilization", "SAPHana", "SAPHanaController", "SAPHanaTopology", "SAPInstance", "Stateful", "SysInfo",
-        "azure-events", "azure-events-az", "conntrackd", "drbd", "ethmonitor", "galera", "lxd-info", "machine-info", "mariadb",
-        "mpathpersist", "openstack-cinder-volume", "openstack-floating-ip", "openstack-info", "openstack-virtual-ip",
-        "ovsmonitor", "pgsqlms", "pingd", "rabbitmq-cluster", "rabbitmq-server-ha", "redis", "sg_persist", "storage-mon",
-    ];
+    public static string UnitOf(string type) =>
+        Array.Exists(s_unitTypes, ending => type.EndsWith(ending, StringComparison.Ordinal)) ? type : $"{type}.service";
 
-    /// <summary>A resource that has only the agent or unit of a primitive or template.</summary>
+    public static string InitScriptOf(string type) => Path.Combine("/etc/init.d", type);
+
+    /// <summary>A resource that has only the agent, unit or commands of a primitive or template.</summary>
     /// <exception cref="ServiceRefusedException">It can't run here, or would act differently.</exception>
     public static ResourceSpec Translate(CibDocument cib, XElement definition, string id, Func<string, string?> parameter)
     {
@@ -33,20 +30,23 @@ internal static class ResourceAgents
 
         if (kind != "OCF")
         {
-            bool hasType = Array.Exists(s_unitTypes, ending => type.EndsWith(ending, StringComparison.Ordinal));
-            return kind == "SYSTEMD" ? new ResourceSpec { Unit = hasType ? type : $"{type}.service" }
-                : throw new ServiceRefusedException(
-                    $"The class of {id} is neither ocf nor systemd, and the others have no exact equivalent.",
-                    "Change it to systemd in a copy of the CIB, or define the service by hand with start, stop and check.");
+            string script = InitScriptOf(type);
+            return kind switch
+            {
+                "SYSTEMD" or "SERVICE" => new ResourceSpec { Unit = UnitOf(type) },
+                "LSB" => new ResourceSpec { Start = [script, "start"], Stop = [script, "stop"], Check = [script, "status"] },
+                _ => throw new ServiceRefusedException(
+                    $"The class of {id} is none of ocf, systemd, service and lsb, and the others have no equivalent.",
+                    "Change it to systemd in a copy of the CIB, or define the service by hand with start, stop and check."),
+            };
         }
 
-        bool replicates =
-            parameter("rep_mode") is not (null or "none") || PacemakerValues.Boolean(parameter("check_wal_receiver")) == true;
-        if (provider == "pacemaker" || s_needPacemaker.Contains(type) || (type == "pgsql" && replicates))
+        string? alternative = PacemakerAgents.AlternativeTo($"ocf:{provider}:{type}", parameter);
+        if (provider == "pacemaker" || alternative is not null)
         {
             throw new ServiceRefusedException(
                 $"The agent of {id} is a part of Pacemaker, or calls its tools when it is set up like this.",
-                "Use another agent or a systemd unit, or keep Pacemaker for this cluster.");
+                $"Instead, {alternative ?? "use another agent or a systemd unit"}.");
         }
 
         // OCF_RESOURCE_INSTANCE is SERVICE.RESOURCE here.

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Xml.Linq;
 using Cluster.Api.Cli.Import.Sources;
 using Cluster.Api.Contract;
@@ -13,6 +14,7 @@ internal sealed class ResourceTranslation
 {
     private const string Instance = "instance_attributes";
     private const string Meta = "meta_attributes";
+    private const string CheckLevel = "OCF_CHECK_LEVEL";
     private const int MaxName = 48;
     private const int MaxValue = 4096;
     private const long DefaultTimeoutMs = 20_000;
@@ -35,7 +37,22 @@ internal sealed class ResourceTranslation
         ResourceSpec program = ResourceAgents.Translate(cib, template ?? primitive, Id, name => parameters.Peek(name)?.Value);
         foreach (Setting parameter in parameters.All)
         {
+            if (program.Agent is null)
+            {
+                notes.Dropped(parameter.Place, Subject(parameter), "Only OCF agents get parameters.", "Nothing is needed.");
+                continue;
+            }
+
             AddParameter(parameter, cibSecret);
+        }
+
+        if (cib.Required(template ?? primitive, "class").Equals("service", StringComparison.OrdinalIgnoreCase))
+        {
+            notes.Changed(
+                cib.PlaceOf(primitive),
+                $"class of {Id}",
+                "Pacemaker chose between an init script and a unit on each node. The unit is used.",
+                "Check with 'systemctl cat' that it exists.");
         }
 
         // A group that is stopped or unmanaged counts, whatever its members say.
@@ -81,6 +98,9 @@ internal sealed class ResourceTranslation
     public bool Blocks { get; }
 
     public bool HasUtilization { get; }
+
+    /// <summary>Whether it or its group has <c>target-role=Stopped</c>.</summary>
+    public bool IsStopped { get; private set; }
 
     /// <summary>The id of a group or primitive, as a name for a service or resource.</summary>
     public static string NameOf(CibDocument cib, XElement resource, Notes notes)
@@ -148,16 +168,28 @@ internal sealed class ResourceTranslation
             case "is-managed" or "ordered" or "collocated" or "critical" when truth == true:
             case "maintenance" or "allow-migrate" when truth == false:
             case "multiple-active" when setting.Value == "stop_start":
+            case "failure-timeout" when PacemakerValues.Duration(setting.Value) == TimeSpan.Zero:
                 break;
-            case "target-role" or "is-managed" or "maintenance":
+            case "target-role" when setting.Value.Equals("Stopped", StringComparison.OrdinalIgnoreCase):
+                IsStopped = true;
+                break;
+            case "is-managed" or "maintenance":
                 throw new ServiceRefusedException(
-                    $"By {Subject(setting)} it is stopped or unmanaged, but 'service apply' would start it.", Remove);
+                    $"By {Subject(setting)} it is unmanaged, but 'service apply' would start or stop it.", Remove);
             case "failure-timeout":
-                _notes.Dropped(
+                _notes.Changed(
                     setting.Place,
                     Subject(setting),
-                    "A failure is forgotten after ten healthy minutes, unless the service has 'failback' or runs nowhere.",
+                    "The times are fixed: a service that runs nowhere is tried again within a minute. Otherwise a failure is "
+                        + "forgotten after ten healthy minutes, unless the service has 'failback'.",
                     "To allow a node again at once, run 'clusterctl service start'.");
+                break;
+            case "allow-migrate" when truth == true:
+                _notes.Changed(
+                    setting.Place,
+                    Subject(setting),
+                    "There is no live migration: a move stops the resource, and starts it on the other node.",
+                    "Plan for that downtime, and review 'failback' in services.yaml.");
                 break;
             case "priority" or "requires":
                 _notes.Dropped(
@@ -181,23 +213,74 @@ internal sealed class ResourceTranslation
                     && CibDocument.Text(op, "role") is not ("Promoted" or "Master" or "Unpromoted" or "Slave"))
                 .ToList())
             .FirstOrDefault(list => list.Count > 0) ?? [];
-        if (defined.Count > 1 || defined.Elements(Instance).Any(set => set.HasElements || set.Attribute("id-ref") is not null))
+        bool hasLevels = name == "monitor" && defined.DistinctBy(LevelOf).Count() == defined.Count;
+
+        // crmsh stores the 'depth' of an agent's advice as a parameter, which no agent reads.
+        if ((defined.Count > 1 && !hasLevels)
+            || Inherited(defined, Instance).All.Any(each => each.Name != "depth" && !(hasLevels && each.Name == CheckLevel)))
         {
             throw new ServiceRefusedException(
-                $"{Id} has several {name} operations, or one with its own parameters. A resource has one, without.", Remove);
+                $"{Id} has several {name} operations of one level, or one with parameters other than a check level.", Remove);
         }
 
-        var options = new SettingBag(_cib.PlaceOf(own[0]));
+        return name == "monitor" ? Monitor(defined) : Options(defined, name);
+    }
+
+    /// <summary>The deepest of the monitors that recur, at the shortest of their intervals.</summary>
+    private SettingBag? Monitor(List<XElement> defined)
+    {
+        List<(int Level, SettingBag Options)> monitors =
+        [
+            .. from operation in defined
+               let options = Options([operation], "monitor")
+               where options is not null
+               orderby LevelOf(operation) descending
+               select (LevelOf(operation), options!),
+        ];
+        if (monitors.Count == 0)
+        {
+            return null;
+        }
+
+        (int level, SettingBag deepest) = monitors[0];
+        if (level > 0)
+        {
+            deepest.Set(monitors.Select(each => each.Options.Peek("interval")).MinBy(Milliseconds)!);
+            _plain[CheckLevel] = level.ToString(CultureInfo.InvariantCulture);
+            _notes.Changed(
+                _cib.PlaceOf(defined[0]),
+                $"check level of {Id}",
+                "A resource has one level, for all its actions. The deepest is used, at the shortest interval.",
+                $"Review {CheckLevel} and checkEvery in services.yaml.");
+        }
+
+        return deepest;
+    }
+
+    private int LevelOf(XElement operation) => Count(Inherited([operation], Instance).Peek(CheckLevel));
+
+    private SettingBag? Options(List<XElement> defined, string name)
+    {
+        var options = new SettingBag(_cib.PlaceOf(_cib.Configuration));
         options.Inherit(
             defined.Attributes().Select(each => new Setting(each.Name.LocalName, each.Value, _cib.PlaceOf(each.Parent!))));
         options.Inherit(Inherited(defined.Concat(_cib.Configuration.Elements("op_defaults")), Meta).All);
-        if (name == "monitor" && (defined.Count == 0 || Milliseconds(options.Peek("interval")) is null or 0
+        if (name == "monitor" && (Milliseconds(options.Peek("interval")) is null or 0
             || PacemakerValues.Boolean(options.Peek("enabled")?.Value) == false))
         {
             return null;
         }
 
-        return options.All.FirstOrDefault(option => !IsPlain(option, name)) is { } other
+        if (name == "monitor" && options.Take("start-delay") is { } delay && Milliseconds(delay) > 0)
+        {
+            _notes.Dropped(
+                delay.Place,
+                Subject(delay),
+                "The first check follows the start after checkEvery.",
+                "Raise checkEvery if the resource is not ready by then.");
+        }
+
+        return options.Rest.FirstOrDefault(option => !IsPlain(option, name)) is { } other
             ? throw new ServiceRefusedException($"For {name}, the value of {Subject(other)} has no equivalent.", Remove)
             : options;
     }

@@ -9,6 +9,7 @@ internal sealed class SbdTranslation
     /// <summary>The name by which Pacemaker's levels refer to the watchdog, with or without a resource.</summary>
     public const string WatchdogId = "watchdog";
 
+    private const string AskForSettings = "Import again with sbd's settings: --sbd /etc/default/sbd, or /etc/sysconfig/sbd.";
     private const int MaxDisks = 3;
     private const int DefaultSeconds = 5;
     private const int MaxSeconds = 600;
@@ -74,9 +75,13 @@ internal sealed class SbdTranslation
     public List<ImportedDevice> Translate(StonithDevice source, HostSelection hosts, DeviceTiming timing, Notes notes)
     {
         bool isPill = IsSbd(source);
-        if ((Obstacle ?? (isPill ? PillObstacle(source) : WatchdogObstacle(source))) is { } obstacle)
+        if ((isPill ? PillObstacle(source) ?? Obstacle : Obstacle ?? WatchdogObstacle(source)) is { } obstacle)
         {
-            throw new DeviceRefusedException(obstacle, "Correct that and import again, or use a power device.");
+            throw new DeviceRefusedException(
+                obstacle,
+                _sbd is null && _disks.Length == 0 && (isPill || Obstacle is not null)
+                    ? AskForSettings
+                    : "Correct that and import again, or use a power device.");
         }
 
         foreach (Setting other in source.Parameters.Rest)
@@ -114,7 +119,8 @@ internal sealed class SbdTranslation
             {
                 string reason = _sbd is null ? "The CIB shows that sbd ran, and its settings were not given."
                     : wasRunning ? Obstacle! : "The CIB shows that sbd was not running.";
-                notes.Dropped(place, "sbd", reason, "To arm a watchdog, add 'watchdog' to cluster.yaml.");
+                notes.Dropped(
+                    place, "sbd", reason, _sbd is null ? AskForSettings : "To arm a watchdog, add 'watchdog' to cluster.yaml.");
             }
 
             return;
@@ -133,6 +139,11 @@ internal sealed class SbdTranslation
                 ? "Disable sbd on every node first."
                 : "Compare the timeout with 'sbd -d DISK dump'. Disable sbd on every node, then erase the disks with "
                     + $"'clusterctl disk init --cluster {_cluster.Name} {string.Join(' ', _disks)}'.");
+        if (_sbd is null)
+        {
+            notes.Changed(place, "sbd's settings", "They were not given, so the defaults are assumed.", AskForSettings);
+        }
+
         GiveTime(devices);
         foreach (Setting other in _sbd?.Rest.Where(setting => setting.Value.Length > 0) ?? [])
         {

@@ -6,7 +6,7 @@ using static Cluster.Api.Cli.Import.Translation.ServiceRefusedException;
 
 namespace Cluster.Api.Cli.Import.Translation;
 
-/// <summary>Plain node scores become a service's nodes and preferences. Any other constraint keeps its resources out.</summary>
+/// <summary>Locations become a service's nodes, preferences and conditions. What can't be taken keeps a resource out.</summary>
 internal sealed class ServiceConstraints(CibDocument cib, PacemakerConfig pacemaker, ImportedCluster cluster)
 {
     private const int Infinity = PacemakerValues.Infinity;
@@ -26,21 +26,22 @@ internal sealed class ServiceConstraints(CibDocument cib, PacemakerConfig pacema
     ];
 
     /// <summary>The constraints that reach a resource or its members: by name, set, template, tag or pattern.</summary>
-    /// <exception cref="ServiceRefusedException">One is more than a node's score for the whole resource.</exception>
-    public List<XElement> LocationsOf(XElement resource)
+    /// <exception cref="ServiceRefusedException">One is neither covered nor a location of the whole resource.</exception>
+    public List<XElement> LocationsOf(XElement resource, HashSet<XElement> covered)
     {
         XElement[] parts = [resource, .. resource.Elements("primitive")];
         string[] ids = [.. parts.Attributes("id").Concat(parts.Attributes("template")).Select(each => each.Value)];
         List<XElement> found =
         [
             .. ids.Concat(ids.SelectMany(id => _tags[id]).OfType<string>()).SelectMany(id => _byName[id])
-                .Union(_patterns.Where(pattern => ids.Any(pattern.Matches)).Select(pattern => pattern.Constraint)),
+                .Union(_patterns.Where(pattern => ids.Any(pattern.Matches)).Select(pattern => pattern.Constraint))
+                .Except(covered),
         ];
         if (found.Find(each => each.Name.LocalName is "rsc_order" or "rsc_colocation") is { } tie)
         {
             throw new ServiceRefusedException(
-                $"{CibDocument.Label(tie)} ties it to other resources, and services are independent of each other.",
-                "If they run on one node in one order, make them one group without constraints in a copy of the CIB, and import "
+                $"{CibDocument.Label(tie)} ties it to other resources, but not as in a group, and services are independent.",
+                "If they run on one node in one order, give them a colocation of INFINITY in a copy of the CIB, and import "
                     + "that. Otherwise define the service by hand, if it is safe without the constraint.");
         }
 
@@ -55,17 +56,21 @@ internal sealed class ServiceConstraints(CibDocument cib, PacemakerConfig pacema
         return found;
     }
 
-    /// <summary>A service that has only its nodes, its preferences and its failback.</summary>
+    /// <summary>A service that has only its nodes, its preferences, its failback and its conditions.</summary>
     /// <exception cref="ServiceRefusedException">No node may run it.</exception>
-    public ServiceSpec Placed(XElement resource, List<XElement> locations, long stickiness, Notes notes)
+    public ServiceSpec Placed(
+        List<XElement> chain, List<XElement> locations, long stickiness, CloneConditions conditions, Notes notes)
     {
+        XElement resource = chain[0];
         bool isOptIn = PacemakerValues.Boolean(pacemaker.Properties.Peek("symmetric-cluster")?.Value) == false;
-        ILookup<ImportedNode?, long> given =
-            locations.ToLookup(each => cluster.Find(cib.Required(each, "node")), CibDocument.Score);
+        ILookup<ImportedNode?, (string Resource, long Score)> given = locations
+            .SelectMany(each => ScoresOf(each, conditions), (each, score) => (Id: cib.Required(each, "rsc"), Given: score))
+            .ToLookup(each => each.Given.Node, each => (each.Id, each.Given.Score));
         List<(string Node, long Score)> allowed =
         [
-            .. cluster.Nodes.Where(node => (!isOptIn || given.Contains(node)) && given[node].All(score => score >= 0))
-                .Select(node => (Node: node.Name, Score: Math.Min(given[node].Sum(), Infinity)))
+            .. cluster.Nodes.Where(node => !isOptIn || given[node].DistinctBy(each => each.Resource).Count() == chain.Count)
+                .Where(node => given[node].All(each => each.Score >= 0))
+                .Select(node => (Node: node.Name, Score: Math.Min(given[node].Sum(each => each.Score), Infinity)))
                 .OrderByDescending(each => each.Score),
         ];
         if (allowed.Count == 0)
@@ -95,11 +100,12 @@ internal sealed class ServiceConstraints(CibDocument cib, PacemakerConfig pacema
             Nodes = isOptIn || allowed.Count < cluster.Nodes.Count ? allowed.ConvertAll(each => each.Node) : null,
             Prefer = prefer.Length > 0 ? prefer : null,
             Failback = alwaysMoves ? true : null,
+            Conditions = conditions.All.Count > 0 ? conditions.All : null,
         };
     }
 
     /// <summary>Marks constraints as translated.</summary>
-    public void Take(List<XElement> constraints) => _taken.UnionWith(constraints);
+    public void Take(IEnumerable<XElement> constraints) => _taken.UnionWith(constraints);
 
     public void ListRest()
     {
@@ -108,7 +114,7 @@ internal sealed class ServiceConstraints(CibDocument cib, PacemakerConfig pacema
             cluster.Notes.Dropped(
                 cib.PlaceOf(constraint),
                 $"constraint {CibDocument.Text(constraint, "id")}",
-                "Only plain node scores of imported services are carried over. No resource that this one names is a service.",
+                "Only the constraints of imported services are carried over. No resource that this one names is a service.",
                 "Follow the advice for those resources.");
         }
     }
@@ -127,15 +133,46 @@ internal sealed class ServiceConstraints(CibDocument cib, PacemakerConfig pacema
         return id => regex is null || regex.IsMatch(id) != isInverted;
     }
 
+    private List<(ImportedNode? Node, long Score)> ScoresOf(XElement location, CloneConditions conditions)
+    {
+        List<(ImportedNode? Node, long Score)> scores = [];
+        if (location.Element("rule") is null)
+        {
+            scores.Add((cluster.Find(cib.Required(location, "node")), CibDocument.Score(location)));
+        }
+
+        foreach (XElement rule in location.Elements("rule").Select(each => cib.Referenced(each, "id-ref", "rule") ?? each))
+        {
+            string? attribute = LocationRule.AttributeOf(rule);
+            if (attribute == LocationRule.NodeName && HasPlainScore(rule))
+            {
+                scores.AddRange(cluster.Nodes.Where(node => LocationRule.Holds(rule, node.Name))
+                    .Select(node => ((ImportedNode?)node, CibDocument.Score(rule))));
+            }
+            else if (attribute is null || !conditions.TryAddRule(rule, attribute))
+            {
+                throw new ServiceRefusedException(
+                    $"{CibDocument.Label(location)} has a rule that neither prefers or bans nodes by #uname, nor asks whether "
+                        + "one or all targets of a cloned ping or ethmonitor work.",
+                    Remove);
+            }
+        }
+
+        return scores;
+    }
+
+    private static bool HasPlainScore(XElement element) =>
+        PacemakerValues.Score(CibDocument.Text(element, "score")) is >= 0 or -Infinity;
+
     private string? Objection(XElement constraint, string? id) =>
         constraint.Name != "rsc_location" ? "is a ticket or another kind of constraint that has no equivalent"
-        : constraint.Descendants("rule").Any() ? "has a rule, and rules are not evaluated"
+        : constraint.Element("lifetime") is not null ? "has a lifetime, which is not evaluated"
         : CibDocument.Text(constraint, "rsc") != id ? "places it by a member, set, tag, template or pattern, not by its own name"
         : CibDocument.Text(constraint, "role") is not (null or "Started") ? "is for a role, and a service has none"
         : CibDocument.Text(constraint, "resource-discovery") is not (null or "always")
             ? "limits resource-discovery, but every supervisor probes for a running copy"
-        : PacemakerValues.Score(CibDocument.Text(constraint, "score")) is not (>= 0 or -Infinity)
-            ? "has a score that is neither a preference nor -INFINITY"
+        : constraint.Element("rule") is not null ? null
+        : !HasPlainScore(constraint) ? "has a score that is neither a preference nor -INFINITY"
         : CibDocument.Score(constraint) >= 0 && cluster.Find(cib.Required(constraint, "node")) is null
             ? "allows it on a node that is no member of the cluster"
         : null;

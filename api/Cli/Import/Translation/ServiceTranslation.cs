@@ -8,8 +8,8 @@ using static Cluster.Api.Cli.Import.Translation.ServiceRefusedException;
 namespace Cluster.Api.Cli.Import.Translation;
 
 /// <summary>
-/// Groups and lone primitives become services. One is left out whole if what runs, where it may run, or what follows a failure
-/// would differ. Where only a timing or a count differs, that is listed.
+/// Groups, lone primitives and chains of them become services. One is left out whole if it has no equivalent, and every
+/// difference of one that is imported is listed.
 /// </summary>
 internal sealed class ServiceTranslation(
     CibDocument cib, PacemakerConfig pacemaker, ImportedCluster cluster, Func<string, string, string?> cibSecret)
@@ -20,19 +20,28 @@ internal sealed class ServiceTranslation(
     private const int MaxLength = 14 * 1024;
 
     private readonly ServiceConstraints _constraints = new(cib, pacemaker, cluster);
+    private readonly ResourceTies _ties = new(cib, pacemaker);
+    private readonly HashSet<XElement> _replacedClones = [];
 
     public void Translate()
     {
-        foreach (XElement resource in pacemaker.Resources)
+        List<(XElement Resource, ServiceRefusedException Why)> leftOut = [];
+        foreach (List<XElement> chain in _ties.Chains())
         {
             try
             {
-                Add(resource);
+                Add(chain);
             }
             catch (ServiceRefusedException refused)
             {
-                cluster.Notes.Dropped(cib.PlaceOf(resource), CibDocument.Label(resource), refused.Message, refused.Advice);
+                leftOut.AddRange(chain.Select(each => (each, refused)));
             }
+        }
+
+        leftOut.RemoveAll(each => _replacedClones.Contains(each.Resource));
+        foreach ((XElement resource, ServiceRefusedException why) in leftOut)
+        {
+            cluster.Notes.Dropped(cib.PlaceOf(resource), CibDocument.Label(resource), why.Message, why.Advice);
         }
 
         _constraints.ListRest();
@@ -49,6 +58,11 @@ internal sealed class ServiceTranslation(
         }
 
         pacemaker.Properties.Take("symmetric-cluster");
+        cluster.Notes.Changed(
+            pacemaker.Place,
+            "retries and links of services",
+            "A service that has failed on every node is tried again, and an address leaves a node whose link has no carrier.",
+            "For Pacemaker's defaults, set 'retry: false' and 'followCarrier: false' in services.yaml.");
         foreach (PacemakerNode node in pacemaker.Nodes.Where(
             each => IsOn(each.Attributes?.Peek("standby")) || IsOn(each.Attributes?.Peek("maintenance"))))
         {
@@ -62,8 +76,9 @@ internal sealed class ServiceTranslation(
 
     private static bool IsOn(Setting? setting) => PacemakerValues.Boolean(setting?.Value) == true;
 
-    private List<ResourceTranslation> Members(XElement resource, Notes notes)
+    private List<ResourceTranslation> Members(List<XElement> chain, Notes notes)
     {
+        XElement resource = chain[0];
         if (resource.Name.LocalName is not ("primitive" or "group"))
         {
             bool isPromotable =
@@ -77,7 +92,7 @@ internal sealed class ServiceTranslation(
         }
 
         List<ResourceTranslation> members =
-            [.. resource.DescendantsAndSelf("primitive").Select(each => new ResourceTranslation(cib, each, cibSecret, notes))];
+            [.. _ties.Ordered(chain, notes).Select(each => new ResourceTranslation(cib, each, cibSecret, notes))];
         if (pacemaker.Properties.All.FirstOrDefault(each => IsOn(each) && each.Name is "maintenance-mode" or "stop-all-resources")
             is { } halt)
         {
@@ -101,16 +116,22 @@ internal sealed class ServiceTranslation(
         return members.Count > 0 ? members : throw new ServiceRefusedException("The group is empty.", "Nothing is needed.");
     }
 
-    private void Add(XElement resource)
+    private void Add(List<XElement> chain)
     {
+        XElement resource = chain.Find(each => each.Name == "group") ?? chain[0];
+
         // They count only if the service is imported.
         var notes = new Notes();
         (Place place, string label) = (cib.PlaceOf(resource), CibDocument.Label(resource));
-        List<ResourceTranslation> members = Members(resource, notes);
+        List<ResourceTranslation> members = Members(chain, notes);
         string name = ResourceTranslation.NameOf(cib, resource, notes);
-        List<XElement> locations = _constraints.LocationsOf(resource);
-        ServiceSpec spec = _constraints.Placed(resource, locations, members.Sum(member => member.Stickiness), notes) with
+        HashSet<XElement> ties = _ties.Covered(chain);
+        List<XElement> locations = [.. chain.SelectMany(each => _constraints.LocationsOf(each, ties))];
+        var conditions = new CloneConditions(cib, notes);
+        _ties.ClonesOf(chain).ForEach(conditions.AddClone);
+        ServiceSpec spec = _constraints.Placed(chain, locations, members.Sum(member => member.Stickiness), conditions, notes) with
         {
+            Stopped = Stopped(members, place, label, notes),
             Resources = [.. members.Select(member => member.Spec)],
             Restarts = Restarts(members, place, label, notes),
             CheckEveryMs = members.Min(member => member.CheckEveryMs),
@@ -137,6 +158,15 @@ internal sealed class ServiceTranslation(
         }
 
         RefuseShared(spec, members);
+        if (chain.Count > 1)
+        {
+            notes.Changed(
+                place,
+                string.Join(", ", chain.Select(CibDocument.Label)),
+                "Colocations keep them on one node, so they become one service, which runs whole or not at all.",
+                $"It is called {name}.");
+        }
+
         if (members.Exists(member => member.CheckEveryMs is null || member.CheckEveryMs != spec.CheckEveryMs))
         {
             notes.Changed(
@@ -156,7 +186,8 @@ internal sealed class ServiceTranslation(
         }
 
         cluster.Services[name] = spec with { Resources = [.. members.Select(member => member.WithSecretFiles(cluster))] };
-        _constraints.Take(locations);
+        _constraints.Take(locations.Concat(ties));
+        _replacedClones.UnionWith(conditions.Clones);
         foreach (Note note in notes.All)
         {
             cluster.Notes.Add(note);
@@ -177,6 +208,21 @@ internal sealed class ServiceTranslation(
                     "Remove one of them, or put both into one group, in a copy of the CIB, and import that.");
             }
         }
+    }
+
+    private static bool? Stopped(List<ResourceTranslation> members, Place place, string label, Notes notes)
+    {
+        int stopped = members.Count(member => member.IsStopped);
+        if (stopped > 0 && stopped < members.Count)
+        {
+            notes.ActionNeeded(
+                place,
+                $"target-role of {label}",
+                "Only some of its resources are stopped. A service runs whole or not at all, so all of it is created stopped.",
+                "To run the others, remove 'stopped' and the stopped resources from services.yaml.");
+        }
+
+        return stopped > 0 ? true : null;
     }
 
     // Pacemaker moves a resource at the failure whose number is the threshold.

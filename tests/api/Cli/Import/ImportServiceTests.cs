@@ -25,6 +25,8 @@ public sealed class ImportServiceTests
                 + "secrets=monitor_password=file:secrets/pg-monitor_password startTimeout=120s stopTimeout=180s checkTimeout=30s,"
                 + "name=address agent=ocf:heartbeat:IPaddr2 parameters=cidr_netmask=24 ip=192.0.2.10 "
                 + "startTimeout=20s stopTimeout=20s checkTimeout=20s "
+                + "off=stopped=true checkEvery=10s noQuorum=stop resources="
+                + "name=off agent=ocf:heartbeat:Dummy startTimeout=20s stopTimeout=20s checkTimeout=20s "
                 + "site=prefer=n3 failback=true checkEvery=30s onStopFailure=block noQuorum=stop resources="
                 + "name=site unit=nginx.service startTimeout=20s stopTimeout=90s checkTimeout=20s",
             Flat(Services(imported)));
@@ -39,8 +41,7 @@ public sealed class ImportServiceTests
     [InlineData("primitive first", "ties it")]
     [InlineData("primitive second", "ties it")]
     [InlineData("primitive ruled", "has a rule")]
-    [InlineData("primitive off", "stopped or unmanaged")]
-    [InlineData("constraint order_set_ftsd", "Only plain node scores")]
+    [InlineData("constraint order_set_ftsd", "Only the constraints of imported")]
     public void What_is_recorded_without_an_equivalent_is_listed(string subject, string reason) =>
         new Imported(Corosync(), Fixture("services.xml")).AssertNote(NoteKind.NotCarriedOver, subject, reason);
 
@@ -62,7 +63,7 @@ public sealed class ImportServiceTests
             "(?s)disable --now pacemaker.*pg-monitor_password.*enable --now cluster-services.*apply -f out/services.yaml",
             imported.Report);
         using JsonDocument report = JsonDocument.Parse(json);
-        Assert.Equal(2, report.RootElement.GetProperty("services").GetArrayLength());
+        Assert.Equal(3, report.RootElement.GetProperty("services").GetArrayLength());
     }
 
     [Theory]
@@ -120,7 +121,7 @@ public sealed class ImportServiceTests
         AssertLeftOut(Cib(Primitive($"<operations>{operations}</operations>")), reason);
 
     [Theory]
-    [InlineData("<primitive id='a' class='lsb' type='app'/>", "neither ocf nor systemd")]
+    [InlineData("<primitive id='a' class='nagios' type='app'/>", "none of ocf")]
     [InlineData("<primitive id='a' class='ocf' provider='..' type='app'/>", "no valid service")]
     [InlineData("<primitive id='a' class='ocf' provider='heartbeat' type='iSCSILogicalUnit'/>", "scsi_sn")]
     [InlineData("<clone id='c'><primitive id='a' class='systemd' type='app'/></clone>", "several nodes")]
@@ -186,19 +187,19 @@ public sealed class ImportServiceTests
         imported.AssertNote(NoteKind.Changed, "primitive a.1");
     }
 
-    private static string Set(string kind, string name, string value) =>
+    internal static string Set(string kind, string name, string value) =>
         $"<{kind}><nvpair name='{name}' value='{value}'/></{kind}>";
 
-    private static string Property(string name, string value) =>
+    internal static string Property(string name, string value) =>
         $"<crm_config>{Set("cluster_property_set", name, value)}</crm_config>";
 
-    private static string Primitive(string content) => $"<primitive id='a' {Agent}>{content}</primitive>";
+    internal static string Primitive(string content) => $"<primitive id='a' {Agent}>{content}</primitive>";
 
-    private static Imported Cib(string resources, string others = "") =>
+    internal static Imported Cib(string resources, string others = "") =>
         new(Corosync(), $"<cib><configuration><resources>{resources}</resources>{others}</configuration></cib>");
 
     // Also reads the file as 'service apply' does.
-    private static YamlNode Services(Imported imported)
+    internal static YamlNode Services(Imported imported)
     {
         YamlNode document = YamlFile.Parse(ImportYaml.Services(imported.Result), "services.yaml")!;
         SortedDictionary<string, ServiceSpec> read = ServiceFile.Of(document, "services.yaml");
@@ -206,7 +207,7 @@ public sealed class ImportServiceTests
         return document["services"];
     }
 
-    private static void AssertLeftOut(Imported imported, string reason)
+    internal static void AssertLeftOut(Imported imported, string reason)
     {
         Assert.Empty(imported.Result.Services);
         Assert.Empty(imported.Result.Secrets);

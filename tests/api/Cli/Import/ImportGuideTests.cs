@@ -1,0 +1,148 @@
+using Cluster.Api.Cli.Import;
+using static Cluster.Api.Cli.Tests.Imported;
+using static Cluster.Api.Cli.Tests.ImportServiceTests;
+
+namespace Cluster.Api.Cli.Tests;
+
+/// <summary>The shapes of cluster that the guides of Pacemaker's vendors build.</summary>
+public sealed class ImportGuideTests
+{
+    private const string Units = "<primitive id='a' class='systemd' type='a'/><group id='g'>"
+        + "<primitive id='b' class='systemd' type='b'/><primitive id='c' class='systemd' type='c'/></group>";
+
+    private const string Together = "<rsc_colocation id='t' rsc='a' with-rsc='g' score='INFINITY'/>";
+    private const string Both = "<resource_set id='s'><resource_ref id='a'/><resource_ref id='g'/></resource_set>";
+    private const string Proxy = "<primitive id='p' class='systemd' type='haproxy'/>";
+
+    [Theory]
+    [InlineData(Together + "<rsc_order first='a' then='g'/>", "a, b, c", false)]
+    [InlineData(Together + "<rsc_order first='g' then='a' first-action='start' kind='Mandatory'/>", "b, c, a", false)]
+    [InlineData(Together + "<rsc_order first='b' then='a'/><rsc_order first='a' then='c'/>", "b, a, c", false)]
+    [InlineData($"<rsc_order>{Both}</rsc_order><rsc_colocation score='INFINITY'>{Both}</rsc_colocation>", "a, b, c", false)]
+    [InlineData(Together, "b, c, a", true)]
+    public void A_chain_becomes_one_service(string constraints, string order, bool isOpen)
+    {
+        Imported imported = Tied(Units, constraints);
+
+        Assert.Contains($"  g: {order}", imported.Report, StringComparison.Ordinal);
+        Assert.Single(imported.Result.Services);
+        Assert.Equal(isOpen, imported.Report.Contains("leave it open", StringComparison.Ordinal));
+        Assert.DoesNotContain("Only the constraints", imported.Report, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("<rsc_order first='a' then='g'/>", "ties it")]
+    [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='-INFINITY'/>", "ties it")]
+    [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='100'/>", "ties it")]
+    [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='INFINITY' node-attribute='site'/>", "ties it")]
+    [InlineData(Together + "<rsc_order first='a' then='g' first-action='stop'/>", "ties it")]
+    [InlineData(Together + "<rsc_order first='c' then='a'/><rsc_order first='a' then='b'/>", "contradict")]
+    [InlineData(Together + "<rsc_ticket rsc='a' ticket='t'/>", "ticket")]
+    public void What_is_no_group_is_left_out_whole(string constraints, string reason) =>
+        AssertLeftOut(Tied(Units, constraints), reason);
+
+    [Theory]
+    [InlineData("score='-INFINITY'", "ne", "nodes", "n1,n3")]
+    [InlineData("score='-INFINITY' boolean-op='or'", "eq", "nodes", "n2")]
+    [InlineData("score='50'", "ne", "prefer", "n2")]
+    public void A_rule_on_names_places_the_whole_chain(string options, string operation, string key, string nodes)
+    {
+        string rule = Rule(options, Expression("#uname", operation, "N1") + Expression("#uname", operation, "n3"));
+
+        Assert.Equal(nodes, Flat(Services(Tied(Units, Together + rule))["g"][key]));
+    }
+
+    [Theory]
+    [InlineData("score='-INFINITY'", "lt", "1", "ping=192.0.2.1,192.0.2.2,192.0.2.3")]
+    [InlineData("score='-INFINITY'", "lt", "3", "ping=192.0.2.1,ping=192.0.2.2,ping=192.0.2.3")]
+    [InlineData("score-attribute='pingd'", "defined", "", "ping=192.0.2.1,192.0.2.2,192.0.2.3")]
+    [InlineData("score='-INFINITY'", "lt", "2", null)]
+    [InlineData("score='-INFINITY'", "gt", "0", null)]
+    public void A_ping_of_one_or_all_hosts_becomes_a_condition(string score, string operation, string value, string? expected)
+    {
+        string ping = Cloned("ping", Set("instance_attributes", "host_list", "192.0.2.1 192.0.2.2 192.0.2.3"));
+
+        Imported imported = Tied(ping + Primitive(""), Rule(score, Expression("pingd", operation, value)));
+
+        Assert.Equal(expected, imported.Result.Services.Count == 0 ? null : Conditions(imported));
+        imported.AssertNote(expected is null ? NoteKind.NotCarriedOver : NoteKind.Changed, "clone g");
+    }
+
+    [Fact]
+    public void A_link_monitor_becomes_a_condition() => Assert.Equal("link=eth1", Conditions(Tied(
+        Cloned("ethmonitor", Set("instance_attributes", "interface", "eth1")) + Primitive(""),
+        Rule("score='-INFINITY'", Expression("ethmonitor-eth1", "ne", "1")))));
+
+    [Fact]
+    public void A_cloned_proxy_becomes_a_condition_unless_it_is_promotable_or_follows_the_service()
+    {
+        string resources = $"<clone id='g'>{Proxy}</clone>{Primitive("")}";
+        string promotable = $"<clone id='g'>{Proxy}{Set("meta_attributes", "promotable", "true")}</clone>{Primitive("")}";
+
+        Imported imported = Tied(resources, Together + "<rsc_order id='o' first='a' then='g' kind='Optional'/>");
+
+        Assert.Equal("unit=haproxy.service", Conditions(imported));
+        imported.AssertNote(NoteKind.ActionNeeded, "clone g", "only checked");
+        imported.AssertNote(NoteKind.NotCarriedOver, "rsc_order o", "started after");
+        AssertLeftOut(Tied(promotable, Together), "ties it");
+        AssertLeftOut(Tied(resources, "<rsc_colocation rsc='g' with-rsc='a' score='INFINITY'/>"), "ties it");
+    }
+
+    [Fact]
+    public void A_guest_on_a_cluster_file_system_needs_the_mount_and_moves_cold()
+    {
+        string mount = Set("instance_attributes", "fstype", "gfs2") + Set("instance_attributes", "directory", "/vm");
+
+        Imported imported = Tied(
+            Cloned("Filesystem", mount) + Primitive(Set("meta_attributes", "allow-migrate", "true")),
+            Together + "<rsc_order first='g' then='a'/>");
+
+        Assert.Equal("check=/bin/mountpoint,-q,/vm", Conditions(imported));
+        imported.AssertNote(NoteKind.Changed, "allow-migrate", "no live migration");
+    }
+
+    [Fact]
+    public void An_init_script_becomes_commands_and_a_stopped_member_stops_its_service()
+    {
+        string stopped = Primitive(Set("meta_attributes", "target-role", "Stopped"));
+
+        Imported imported = Cib($"<group id='g'><primitive id='s' class='lsb' type='app'/>{stopped}</group>");
+
+        Assert.Matches(
+            "^g=stopped=true .* start=/etc/init.d/app,start stop=/etc/init.d/app,stop check=/etc/init.d/app,status ",
+            Flat(Services(imported)));
+        imported.AssertNote(NoteKind.ActionNeeded, "target-role of group g");
+    }
+
+    [Fact]
+    public void The_deepest_check_and_a_failure_timeout_are_taken_and_listed()
+    {
+        Imported imported = Cib(Primitive(
+            "<operations><op name='monitor' interval='5'/><op name='monitor' interval='60' timeout='45'>"
+                + $"{Set("instance_attributes", "OCF_CHECK_LEVEL", "20")}</op></operations>"
+                + Set("meta_attributes", "failure-timeout", "60s")));
+
+        Assert.Matches("checkEvery=5s .*OCF_CHECK_LEVEL=20 .*checkTimeout=45s", Flat(Services(imported)));
+        imported.AssertNote(NoteKind.Changed, "check level of a");
+        imported.AssertNote(NoteKind.Changed, "failure-timeout");
+    }
+
+    [Fact]
+    public void A_disk_device_without_the_settings_of_sbd_asks_for_them() => Assert.Contains(
+        "--sbd /etc/default/sbd",
+        new Imported(Corosync(2, "two_node: 1"), pcs: Script("disk fence_sbd")).Report,
+        StringComparison.Ordinal);
+
+    private static Imported Tied(string resources, string ties) => Cib(resources, $"<constraints>{ties}</constraints>");
+
+    private static string Conditions(Imported imported) => Flat(Services(imported)["a"]["conditions"]);
+
+    private static string Cloned(string agent, string content) =>
+        $"<clone id='g'><primitive id='p' class='ocf' provider='heartbeat' type='{agent}'>{content}</primitive></clone>";
+
+    private static string Rule(string options, string content) =>
+        $"<rsc_location id='l' rsc='a'><rule {options}>{content}</rule></rsc_location>";
+
+    private static string Expression(string attribute, string operation, string value) =>
+        $"<expression attribute='{attribute}' operation='{operation}' value='{value}'/>";
+}
