@@ -10,10 +10,30 @@ internal static class ServerServices
     private const string Logs = "journalctl --no-hostname --lines=100 --unit=cluster-services; clusterctl service list; "
         + "clusterctl status; tail -n 20 /var/log/postgresql/db.log";
 
+    /// <summary>Runs a test, and shows the supervisors' journals if it fails.</summary>
+    public static Task RunServicesAsync(
+        this SharedServers servers, Func<ServerCluster, Task> test, params IEnumerable<string> fenced) => servers.RunAsync(
+        async cluster =>
+        {
+            try
+            {
+                await test(cluster);
+            }
+            catch
+            {
+                await cluster.LogServicesAsync();
+                throw;
+            }
+        },
+        fenced);
+
+    public static Task<string[]> OnAllAsync(this ServerCluster cluster, string commands) =>
+        Task.WhenAll(cluster.Room.Servers.Select(server => server.RunAsync(commands)));
+
     /// <summary>Runs commands that enable the unit on each server, and waits until all supervisors take part.</summary>
     public static async Task ConsentAsync(this ServerCluster cluster, string commands = "systemctl enable --now cluster-services")
     {
-        await Task.WhenAll(cluster.Room.Servers.Select(server => server.RunAsync($"{commands}\nsync")));
+        await cluster.OnAllAsync($"{commands}\nsync");
         await cluster.N1.ServicesAsync("all supervisors", list => list.Hosts.All(host => host.Unavailable is null));
     }
 

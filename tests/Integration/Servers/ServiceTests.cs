@@ -37,8 +37,8 @@ public sealed class ServiceTests(SharedServers servers) : IClassFixture<SharedSe
 
             string[] stopAndStart = ManualPage.Commands("docs/operating/shutdown.md");
             await cluster.N1.ExpectAsync(stopAndStart[0].With("--yes", "--yes --timeout 240"), "The cluster has shut down");
-            await OnAllAsync(cluster, $"await shows '^inactive' systemctl is-active clusterd\n{LacksAddress}");
-            await OnAllAsync(cluster, stopAndStart[1]);
+            await cluster.OnAllAsync($"await shows '^inactive' systemctl is-active clusterd\n{LacksAddress}");
+            await cluster.OnAllAsync(stopAndStart[1]);
             await cluster.N1.RunAsync($"await {IsRunning}");
             await cluster.OnlyServerAsync(HasAddress);
             await cluster.N1.RunAsync("clusterctl service stop web --wait; clusterctl service remove web");
@@ -142,21 +142,6 @@ public sealed class ServiceTests(SharedServers servers) : IClassFixture<SharedSe
         Assert.NotSame(cluster.N2, await cluster.OnlyServerAsync(HasAddress));
     }
 
-    private static Task<string[]> OnAllAsync(ServerCluster cluster, string commands) =>
-        Task.WhenAll(cluster.Room.Servers.Select(server => server.RunAsync(commands)));
-
-    private Task RunAsync(Func<ServerCluster, Task> test, params IEnumerable<string> fenced) => servers.RunAsync(
-        async cluster =>
-        {
-            try
-            {
-                await test(cluster);
-            }
-            catch
-            {
-                await cluster.LogServicesAsync();
-                throw;
-            }
-        },
-        fenced);
+    private Task RunAsync(Func<ServerCluster, Task> test, params IEnumerable<string> fenced) =>
+        servers.RunServicesAsync(test, fenced);
 }

@@ -13,7 +13,7 @@ installed=systemd-sysv,udev,dbus,kmod,openssh-server,procps,lvm2,python3
 installed+=,resource-agents,postgresql-15,e2fsprogs,iproute2,psmisc,nfs-kernel-server
 # For SCSI reservations. Their test starts the daemons.
 installed+=,open-iscsi,multipath-tools,sg3-utils
-offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6 resource-agents)
+offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6 resource-agents haproxy nginx)
 
 fail() {
   echo "cluster: can't build the servers' image: $1" >&2

@@ -32,6 +32,7 @@ public sealed class ShellBlockTests
         ["WatchdogTests"] = "fencing/watchdog:2",
         ["FileSystemPageTests"] = "operating/file-systems:5",
         ["ServiceTests"] = "operating/services:3 operating/shutdown:2",
+        ["RecipeTests"] = "operating/recipes:5",
         ["CookBookTests"] = "fencing/cookbook:12",
     };
 

@@ -1,0 +1,137 @@
+using System.Globalization;
+using Cluster.Integration.Tests.Setup;
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+
+namespace Cluster.Integration.Tests.Servers;
+
+/// <summary>Types the manual's recipes on servers, and asks as a client whether they work.</summary>
+[Tier(Tier.Full)]
+public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedServers>
+{
+    private const string Page = "docs/operating/recipes.md";
+    private const string Wait = "--wait --timeout 240";
+    private const string Writer = $"python3 {ServerRoom.HostFolder}/nfs-writer.py";
+
+    private static string[] Blocks => ManualPage.Commands(Page);
+
+    [Fact]
+    public Task An_address_leaves_a_node_whose_HAProxy_has_stopped() => servers.RunServicesAsync(async cluster =>
+    {
+        const string Address = "10.0.0.110";
+        await cluster.N3.RunAsync("""
+            mkdir -p /run/shop
+            echo shop > /run/shop/index.html
+            echo '10.0.0.3 n3' >> /etc/hosts
+            systemd-run --unit=shop python3 -m http.server --bind 10.0.0.3 --directory /run/shop 8080
+            """);
+        await cluster.OnAllAsync(Blocks[0].With("10.0.0.21", "10.0.0.3"));
+        await ApplyAsync(cluster, 0);
+        await ExpectPageAsync(cluster, Address, "shop");
+        Server first = await HolderAsync(cluster, Address);
+
+        await first.RunAsync("systemctl stop haproxy");
+
+        await ExpectPageAsync(cluster, Address, "shop");
+        Assert.NotSame(first, await HolderAsync(cluster, Address));
+        await first.RunAsync("shows '^inactive' systemctl is-active haproxy");
+        await RemoveAsync(cluster, "proxy");
+        await cluster.OnAllAsync("systemctl disable --now haproxy; sync");
+        await cluster.N3.RunAsync("systemctl stop shop");
+    });
+
+    [Fact]
+    public Task Nginx_is_restarted_and_moves_with_its_address() => servers.RunServicesAsync(async cluster =>
+    {
+        const string Address = "10.0.0.111";
+        await cluster.OnAllAsync($"{Blocks[1]}hostname > /var/www/html/index.html");
+        await ApplyAsync(cluster, 1);
+        Server first = await HolderAsync(cluster, Address);
+        await ExpectPageAsync(cluster, Address, first.Name);
+
+        await first.RunAsync("pid=$(cat /run/nginx.pid); kill $pid; await test ! -e /proc/$pid");
+        await ExpectPageAsync(cluster, Address, first.Name);
+        await cluster.N1.RunAsync($"clusterctl service move site {Wait}");
+
+        Server second = await cluster.OnlyServerAsync("pidof nginx");
+        Assert.NotSame(first, second);
+        await ExpectPageAsync(cluster, Address, second.Name);
+        await RemoveAsync(cluster, "site");
+    });
+
+    [Fact]
+    public Task An_NFS_client_loses_no_acknowledged_byte_in_a_failover_and_a_move() => servers.RunServicesAsync(
+        async cluster =>
+        {
+            const string Address = "10.0.0.112";
+            const string Written = "/srv/nfs/export/blocks";
+            Server client = cluster.N3;
+            await cluster.Room.RunAsync($"cp '{RepositoryLayout.Root}/tests/Integration/Servers/nfs-writer.py' host/");
+            await Task.WhenAll(cluster.N1.RunAsync(Blocks[2]), cluster.N2.RunAsync(Blocks[2]));
+            await cluster.N1.RunAsync(Blocks[3].With("wwn-0x5000c500a1b2c3d5", "virtio-lvm"));
+            await ApplyAsync(cluster, 2);
+            await client.RunAsync($"""
+                {Blocks[4]}
+                touch /run/acknowledged
+                systemd-run --unit=writer --remain-after-exit -p StandardError=journal \
+                  -p StandardOutput=append:/run/acknowledged {Writer} write /mnt/nfs/blocks
+                """);
+            await ExpectWritesAsync(client);
+            Assert.Same(cluster.N1, await HolderAsync(cluster, Address));
+
+            cluster.N1.Power.Hang();
+            await cluster.N1.NextBootAsync();
+            await ExpectWritesAsync(client);
+            await cluster.HealthyAsync();
+            Assert.Same(cluster.N2, await HolderAsync(cluster, Address));
+
+            await cluster.ConsentAsync();
+            await cluster.N2.RunAsync($"clusterctl service move nfs n1 {Wait}");
+            await ExpectWritesAsync(client);
+
+            await client.RunAsync("touch /run/enough; await shows exited systemctl show -p SubState writer; umount /mnt/nfs");
+            await cluster.N1.ExpectAsync($"{Writer} check {Written}", $"^{await AcknowledgedAsync(client)}$");
+
+            // The check notices one lost byte.
+            await cluster.N1.ExpectAsync(
+                $"dd if=/dev/zero of={Written} bs=1 count=1 seek=5000 conv=notrunc,nocreat; {Writer} check {Written}", "^4$");
+            await RemoveAsync(cluster, "nfs");
+        },
+        fenced: "n1");
+
+    private static async Task ApplyAsync(ServerCluster cluster, int recipe)
+    {
+        await cluster.ConsentAsync();
+
+        // An emulated CPU may take longer to describe the agents than the command waits.
+        await cluster.N1.RunAsync(
+            "cat > recipe.yaml; await command clusterctl service apply -f recipe.yaml",
+            answer: ManualBlock.In("yaml").Where(block => block.Page == Page).ElementAt(recipe).Code);
+        await cluster.N1.RunAsync($"clusterctl service apply -f recipe.yaml {Wait}");
+    }
+
+    private static Task<string> RemoveAsync(ServerCluster cluster, string name) =>
+        cluster.N1.RunAsync($"clusterctl service stop {name} {Wait}; clusterctl service remove {name}");
+
+    private static Task<Server> HolderAsync(ServerCluster cluster, string address) =>
+        cluster.OnlyServerAsync($"shows {address}/24 ip address");
+
+    private static Task ExpectPageAsync(ServerCluster cluster, string address, string text) =>
+        ServerRoom.UntilAsync($"the page '{text}' from {address}", async () =>
+        {
+            ProcessResult result = await cluster.Room.TryRunAsync(
+                $"""timeout 10 bash -c 'exec 3<>/dev/tcp/{address}/80 && printf "GET / HTTP/1.0\r\n\r\n" >&3 && cat <&3'""");
+            return result.Output.EndsWith($"\r\n{text}\n", StringComparison.Ordinal);
+        });
+
+    /// <summary>Fails if the writer has got an error.</summary>
+    private static async Task<int> AcknowledgedAsync(Server client) => int.Parse(
+        await client.RunAsync("systemctl is-active --quiet writer || systemctl status writer; wc -l < /run/acknowledged"),
+        CultureInfo.InvariantCulture);
+
+    private static async Task ExpectWritesAsync(Server client)
+    {
+        int before = await AcknowledgedAsync(client);
+        await ServerRoom.UntilAsync("further acknowledged writes", async () => await AcknowledgedAsync(client) > before + 10);
+    }
+}
