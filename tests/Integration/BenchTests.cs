@@ -214,6 +214,27 @@ public class BenchTests
     }
 
     [Fact]
+    public async Task The_services_benchmark_pulls_and_flaps_a_cable_beside_keepalived()
+    {
+        Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
+        Assert.SkipUnless(Programs.Installed("ipmi_sim", "keepalived"), Programs.Missing("ipmi_sim", "keepalived"));
+        Assert.SkipUnless(File.Exists("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"), "not installed: resource-agents");
+        using TemporaryFolder folder = new();
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
+        string[] arguments = ["services", "--quick", "--only", "cable,flapping", "--json", folder["out.json"]];
+
+        ProcessResult result = await ProcessRunner.RunAsync(program, arguments, s_limit);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        JsonElement report = JsonElement.Parse(await File.ReadAllTextAsync(folder["out.json"]));
+        Assert.Equal(2, report.GetProperty("failovers").GetArrayLength());
+
+        // keepalived takes its address back, which shows that further moves are counted.
+        int[] moves = [.. report.GetProperty("flapping").EnumerateArray().Select(row => row.GetProperty("moves").GetInt32())];
+        Assert.True(moves is [1, > 1], result.Output);
+    }
+
+    [Fact]
     public async Task The_services_benchmark_counts_a_power_off_for_a_failing_stop_and_none_for_slow_checks()
     {
         Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");

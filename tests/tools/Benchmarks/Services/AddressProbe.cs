@@ -73,6 +73,15 @@ internal sealed class AddressProbe : IDisposable
     public bool WasExclusive => _answers.Where(each => each.Asker == Witness).Select(each => each.Node)
         .SkipWhile(node => node == _holder).Distinct().Count() == 1;
 
+    /// <summary>How often the node that answers the client has changed.</summary>
+    public int Moves()
+    {
+        int[] nodes = [.. _answers.Where(each => each.Asker == Client).Select(each => each.Node)];
+        return nodes.Zip(nodes.Skip(1)).Count(pair => pair.First != pair.Second);
+    }
+
+    public bool HasAnsweredSince(long timestamp) => _answers.Any(each => each.Asker == Client && each.At > timestamp);
+
     public void Dispose()
     {
         _isStopped = true;

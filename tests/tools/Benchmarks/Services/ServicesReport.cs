@@ -17,10 +17,15 @@ internal sealed class ServicesReport
     /// <summary>Pacemaker's name and version; absent without it.</summary>
     public string? Pacemaker { get; init; }
 
+    /// <summary>keepalived's name and version; absent without it.</summary>
+    public string? Keepalived { get; init; }
+
     /// <summary>How it was measured, in words.</summary>
     public List<string> Method { get; } = [];
 
     public List<ServicesRow> Failovers { get; } = [];
+
+    public List<FlappingRow> Flapping { get; } = [];
 
     public List<DisturbedRow> Disturbances { get; } = [];
 
@@ -28,8 +33,8 @@ internal sealed class ServicesReport
 }
 
 /// <summary>Failovers of one kind.</summary>
-/// <param name="System"><c>cluster</c> or <c>pacemaker</c>.</param>
-/// <param name="Fault"><c>power-off</c> or <c>hang</c>.</param>
+/// <param name="System"><c>cluster</c>, <c>pacemaker</c> or <c>keepalived</c>.</param>
+/// <param name="Fault"><c>power-off</c>, <c>hang</c> or <c>cable</c>.</param>
 /// <param name="Rounds">Each of them.</param>
 internal sealed record ServicesRow(string System, string Fault, IReadOnlyList<FailoverRound> Rounds)
 {
@@ -42,10 +47,16 @@ internal sealed record ServicesRow(string System, string Fault, IReadOnlyList<Fa
 
 /// <summary>One failover, in a new cluster.</summary>
 /// <param name="Ms">From just before the fault to the client's first answer from another node.</param>
-/// <param name="Holder">What the failed node was: <c>leader</c> (for Pacemaker, the DC) or <c>follower</c>.</param>
+/// <param name="Holder">The failed node: <c>leader</c> (for Pacemaker, the DC), <c>follower</c> or VRRP's <c>master</c>.</param>
 /// <param name="Exclusive">The address never answered from two nodes.</param>
-/// <param name="Fenced">The failed node was off before that answer, and was then rebooted through its BMC.</param>
+/// <param name="Fenced">The failed node was off before that answer, and then rebooted. For a cable: any node was off.</param>
 internal sealed record FailoverRound(double Ms, string Holder, bool Exclusive, bool Fenced);
+
+/// <summary>A cable to the clients that flaps, in a new cluster.</summary>
+/// <param name="System"><c>cluster</c> or <c>keepalived</c>.</param>
+/// <param name="Moves">How often the node that answers the client has changed.</param>
+/// <param name="PowerOffs">The machines that were switched off.</param>
+internal sealed record FlappingRow(string System, int Moves, int PowerOffs);
 
 /// <summary>One disturbance of a service, in a new cluster.</summary>
 /// <param name="System"><c>cluster</c> or <c>pacemaker</c>.</param>

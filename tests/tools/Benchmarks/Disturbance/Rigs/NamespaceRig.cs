@@ -7,9 +7,14 @@ namespace Cluster.Benchmarks.Disturbance;
 internal abstract class NamespaceRig : IAsyncDisposable
 {
     protected NamespaceRig(int namespaces, bool withFixedArp, CancellationToken cancellation)
+        : this(namespaces, networks: 1, withFixedArp, cancellation)
+    {
+    }
+
+    protected NamespaceRig(int namespaces, int networks, bool withFixedArp, CancellationToken cancellation)
     {
         Cancellation = cancellation;
-        Network = NamespaceNetwork.Create(namespaces);
+        Network = NamespaceNetwork.Create(namespaces, networks);
         if (withFixedArp)
         {
             Network.PinNeighbours();
