@@ -96,7 +96,18 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
             return TakeProbe(link, outcome, hasLeftover);
         }
 
+        link.WasAbsent &= action != ResourceAction.Start;
         link.LacksPrerequisite &= action != ResourceAction.Start && !link.HasRun;
+        if (Mutants.IsOn(mutations, SupervisorMutations.ExcuseAnyFailedProbe))
+        {
+            link.LacksPrerequisite = true;
+        }
+
+        if (Mutants.IsOn(mutations, SupervisorMutations.BlockOnStandbyProbe))
+        {
+            link.LacksPrerequisite = false;
+        }
+
         if (link is { Mark: Mark.Unverified, LacksPrerequisite: true } && isError)
         {
             outcome = ResourceOutcome.NotRunning;
@@ -191,7 +202,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
 
         public bool WasRefused { get; set; }
 
-        /// <summary>Its first probe has found it cleanly stopped.</summary>
+        /// <summary>Its first probe has found it cleanly stopped, and it was not started since.</summary>
         public bool WasAbsent { get; set; }
 
         /// <summary>Its first probe has failed while an earlier resource was absent, and it has not run since.</summary>

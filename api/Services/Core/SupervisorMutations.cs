@@ -21,6 +21,8 @@ public enum SupervisorMutations
     FenceForUncalledStop = 1 << 13,
     CountPauseAgainstStop = 1 << 14,
     FenceForWhatRunsEverywhere = 1 << 15,
+    ExcuseAnyFailedProbe = 1 << 16,
+    BlockOnStandbyProbe = 1 << 17,
     NeverRetry = 1 << 20,
     RetryWithoutPause = 1 << 21,
     FenceForRetry = 1 << 22,

@@ -76,6 +76,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>Only a probe calls a stopped resource stopped.</summary>
     public bool ChecksLikeLvm { get; set; }
 
+    /// <summary>The second resource's check fails while the first is stopped, as a database's does without its disk.</summary>
+    public bool CheckNeedsFirst { get; set; }
+
     /// <summary>When set, its reports time out and collect here.</summary>
     public List<Command>? Parked { get; set; }
 
@@ -113,6 +116,8 @@ internal sealed class ServiceMachine(uint id)
                 Hidden[resource] = StopLeaks && (Runs[resource] || Hidden[resource]);
                 Runs[resource] &= StopFails || StopLies;
                 return StopFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
+            case var _ when CheckNeedsFirst && resource == 1 && !Runs[0]:
+                return ResourceOutcome.Failed;
             case ResourceAction.Check when ChecksLikeLvm:
                 return Runs[resource] ? ResourceOutcome.Success : ResourceOutcome.Failed;
             default:

@@ -24,6 +24,8 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.FenceForUncalledStop] = "needless fence",
         [SupervisorMutations.CountPauseAgainstStop] = "needless fence",
         [SupervisorMutations.FenceForWhatRunsEverywhere] = "needless fence",
+        [SupervisorMutations.ExcuseAnyFailedProbe] = "runs twice",
+        [SupervisorMutations.BlockOnStandbyProbe] = "stalls",
         [SupervisorMutations.NeverRetry] = "left down",
         [SupervisorMutations.RetryWithoutPause] = "circles",
         [SupervisorMutations.FenceForRetry] = "needless fence",
@@ -60,6 +62,7 @@ public sealed class ServiceSimulationTests
     [
         .. new ServiceStory(seed, mutations).Run(),
         .. new StopStory(seed, mutations).Run(),
+        .. StandbyStory.Run(seed, mutations),
         .. new CareStory(seed, mutations).Run(),
     ];
 
