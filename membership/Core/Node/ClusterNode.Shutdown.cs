@@ -22,7 +22,7 @@ public sealed partial class ClusterNode
         || State.Nodes.All(static node => node.State == NodeLifeState.Left);
 
     private bool IsVoteToBeTaken => _settings.Values.Quorum.TwoNode || (Own is { OffersVote: true }
-        && (!State.Shutdown.MembersHaveQuorum || State.Configuration.IsJoint
+        && (OfferedVotes.AreAllTaken(State) || !State.Shutdown.MembersHaveQuorum || State.Configuration.IsJoint
             || OfferedVotes.ToTake(State, State.Configuration, static _ => true).Length > 0));
 
     /// <summary>

@@ -9,6 +9,12 @@ namespace Cluster.Membership;
 /// </summary>
 internal static class OfferedVotes
 {
+    /// <summary>At older levels the state refuses a second leave until the first node has lost its vote.</summary>
+    public static bool AreAllTaken(ClusterState state)
+    {
+        return state.FeatureLevel < FeatureLevels.Intent;
+    }
+
     /// <summary>The voters to demote: the silent ones first, and then those that left first, which may be exiting.</summary>
     public static NodeId[] ToTake(ClusterState state, ClusterConfiguration inForce, Predicate<NodeId> answers)
     {

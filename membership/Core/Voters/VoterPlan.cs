@@ -93,7 +93,7 @@ internal sealed record VoterPlan(
         return null;
     }
 
-    /// <summary>Voters that were removed, have left in two-node mode, or offer a seat that a learner can take.</summary>
+    /// <summary>Voters that were removed, or have left and go at once, or offer a seat that a learner can take.</summary>
     private ConfigurationChange? Departures()
     {
         foreach (NodeId voter in InForce.Voters)
@@ -106,7 +106,7 @@ internal sealed record VoterPlan(
 
             ConfigurationChange? change = node is null ? Without(ConfigurationStep.Remove(voter), mayShrink: true)
                 : node is { State: NodeLifeState.Left } && (node.OffersVote || Policy.TwoNode)
-                    ? Without(ConfigurationStep.Demote(voter), mayShrink: Policy.TwoNode)
+                    ? Without(ConfigurationStep.Demote(voter), mayShrink: Policy.TwoNode || OfferedVotes.AreAllTaken(State))
                 : null;
             if (change is not null)
             {
@@ -120,7 +120,7 @@ internal sealed record VoterPlan(
     /// <summary>All go in one change where the engine allows it, so that no step depends on a daemon that is exiting.</summary>
     private ConfigurationChange? Offers()
     {
-        NodeId[] going = OfferedVotes.ToTake(State, InForce, Answers);
+        NodeId[] going = OfferedVotes.AreAllTaken(State) ? [] : OfferedVotes.ToTake(State, InForce, Answers);
         if (going.Length == 0)
         {
             return null;

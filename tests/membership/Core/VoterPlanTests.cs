@@ -124,6 +124,7 @@ public sealed class VoterPlanTests
     [InlineData(3U)]
     public void A_drained_voter_of_three_keeps_its_seat_until_a_learner_takes_it(uint leaving)
     {
+        Raise(FeatureLevels.Intent);
         Farewell(leaving);
         Assert.Null(Next());
 
@@ -136,6 +137,7 @@ public sealed class VoterPlanTests
     [InlineData(2U, null)]
     public void A_drained_voter_of_four_goes_if_the_rest_survives_any_failure(uint votes, string? change)
     {
+        Raise(FeatureLevels.Intent);
         Joined(4, votes: votes);
         TakeAll();
         Farewell(3);
@@ -146,12 +148,28 @@ public sealed class VoterPlanTests
     [Fact]
     public void One_after_another_may_leave_down_to_the_last()
     {
+        Raise(FeatureLevels.Intent);
         Farewell(3);
         _silent.Add(3);
         Farewell(2);
         Assert.Equal("Demote #3, Demote #2", Take());
         Farewell(1);
         Assert.Null(Next());
+    }
+
+    [Fact]
+    public void At_the_level_of_the_last_release_three_nodes_shrink_to_one_without_a_removal()
+    {
+        Raise(FeatureLevels.Tolerance);
+        for (uint node = 3; node > 1; node--)
+        {
+            _driver.Configure(new NodeConfigure { Node = node, Draining = true });
+            Assert.False(_driver.State.WouldLeaveNoQuorum(_driver.Node(node)));
+            _driver.Leave(node);
+            Assert.Equal($"Demote #{node}", Take());
+            _driver.Configure(_inForce);
+            _silent.Add(node);
+        }
     }
 
     [Fact]
@@ -298,6 +316,9 @@ public sealed class VoterPlanTests
         _driver.Join(node);
         _inForce = new(_inForce.Voters, learners: [.. _inForce.Learners, new NodeId(node)]);
     }
+
+    private void Raise(uint level) =>
+        Assert.True(_driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = level } }).Accepted);
 
     private void Farewell(uint node)
     {
