@@ -17,17 +17,17 @@ internal sealed class ShutdownOrder(SettingsInForce settings, ClusterState state
     public bool IsReceived { get; private set; }
 
     /// <summary>Whether a node has yet to leave, or has failed meanwhile and is being fenced.</summary>
-    public bool AwaitsOthers => IsReceived && (HasLatecomer || state.Nodes.Any(node => node.Intent == NodeIntent.ShutDown
+    public bool AwaitsOthers => IsReceived && (HasLatecomer || state.Nodes.Any(node => node.IsShuttingDown
         && (node.State == NodeLifeState.Up || state.OpenOperation(node.Id, node.Incarnation) is { Hold: HoldCause.None })));
 
     bool IDuty.IsIdle => !IsReceived;
 
     private bool HasLatecomer => !state.Shutdown.IsOver && state.Nodes.Any(node =>
-        node is { State: NodeLifeState.Up, Intent: not NodeIntent.ShutDown } && node.Incarnation.Value > _newestOrdered);
+        node is { State: NodeLifeState.Up, IsShuttingDown: false } && node.Incarnation.Value > _newestOrdered);
 
     /// <summary>A node that fails during the shutdown is not powered on again.</summary>
     public FenceKind FenceKindFor(NodeRecord node) =>
-        IsReceived && node.Intent == NodeIntent.ShutDown ? FenceKind.Off : settings.Fencing.OnDown;
+        IsReceived && node.IsShuttingDown ? FenceKind.Off : settings.Fencing.OnDown;
 
     public void Tick(IDutyHost host, MonotonicTime now)
     {
@@ -37,7 +37,7 @@ internal sealed class ShutdownOrder(SettingsInForce settings, ClusterState state
             return;
         }
 
-        foreach (NodeRecord node in state.Nodes.Where(static each => each.Intent == NodeIntent.ShutDown))
+        foreach (NodeRecord node in state.Nodes.Where(static each => each.IsShuttingDown))
         {
             _newestOrdered = Math.Max(_newestOrdered, node.Incarnation.Value);
         }

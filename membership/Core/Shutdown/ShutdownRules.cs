@@ -15,7 +15,7 @@ internal sealed class ShutdownRules(
 
     /// <summary>Whether members that are not to stop have a majority: the cluster has started again.</summary>
     public bool IsOver => voters.Configuration.IsDecidedBy(
-        voter => nodes.Find(voter) is { State: NodeLifeState.Up, Intent: not NodeIntent.ShutDown });
+        voter => nodes.Find(voter) is { State: NodeLifeState.Up, IsShuttingDown: false });
 
     /// <summary>Whether the members have a majority without the nodes that have left.</summary>
     public bool MembersHaveQuorum => voters.Configuration.IsDecidedBy(Stays);

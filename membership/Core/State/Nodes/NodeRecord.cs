@@ -34,10 +34,10 @@ public sealed class NodeRecord
     public bool IsArbiter { get; internal set; }
 
     /// <summary>It is not switched off by the cluster's own decision; what it holds still waits for proof when it is down.</summary>
-    public bool IsMaintained { get; internal set; }
+    public bool IsMaintained { get => (Intent & NodeIntent.Maintain) != 0; internal set => Intend(NodeIntent.Maintain, value); }
 
     /// <summary>Lock managers on it are asked to leave their groups, and none may join. Ends when it has left and joins again.</summary>
-    public bool IsDraining { get; internal set; }
+    public bool IsDraining { get => (Intent & NodeIntent.Drain) != 0; internal set => Intend(NodeIntent.Drain, value); }
 
     /// <summary>Whether graceful leaves took its quorum away, so that it may have stopped without being able to leave.</summary>
     public bool IsStranded => StrandedIndex != 0;
@@ -46,12 +46,10 @@ public sealed class NodeRecord
     internal ulong StrandedIndex { get; set; }
 
     /// <summary>It is drained for a shutdown of the cluster, and its daemon is to stop.</summary>
-    internal bool IsShuttingDown { get; set; }
+    internal bool IsShuttingDown { get => (Intent & NodeIntent.Stop) != 0; set => Intend(NodeIntent.Stop, value); }
 
-    internal NodeIntent Intent => IsShuttingDown ? NodeIntent.ShutDown
-        : IsDraining ? (IsMaintained ? NodeIntent.SetAside : NodeIntent.Drain)
-        : IsMaintained ? NodeIntent.Maintain
-        : NodeIntent.Serve;
+    /// <summary>All planned work on this node. Maintenance, drain and shutdown are views of it.</summary>
+    internal NodeIntent Intent { get; private set; }
 
     /// <summary>It has left after a drain, so the cluster may take its vote (<see cref="OfferedVotes"/>).</summary>
     internal bool OffersVote => State == NodeLifeState.Left && Intent is NodeIntent.Drain or NodeIntent.SetAside;
@@ -218,4 +216,6 @@ public sealed class NodeRecord
     }
 
     internal void ClearSuspicion() => (SuspectIndex, SilentSinceUnixMs, SignOfDeath, Confirmation) = (0, 0, "", null);
+
+    private void Intend(NodeIntent work, bool isOn) => Intent = isOn ? Intent | work : Intent & ~work;
 }
