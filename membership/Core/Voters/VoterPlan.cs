@@ -51,7 +51,7 @@ internal sealed record VoterPlan(
         ?? Handover()
         ?? Absences()
         ?? Arrivals()
-        ?? SetAside()
+        ?? Maintenance()
         ?? Excess()
         ?? Weights()
         ?? Spread();
@@ -210,25 +210,32 @@ internal sealed record VoterPlan(
         return GoesOn(change) ? change : null;
     }
 
-    /// <summary>
-    /// One of two nodes that is set aside must not be fenced, so its silence would stop the other for as long as it votes. It
-    /// could not take over the other's work either.
-    /// </summary>
-    private ConfigurationChange? SetAside()
+    /// <summary>One of two nodes in maintenance must not be fenced, so its silence stops the other while it votes.</summary>
+    private ConfigurationChange? Maintenance()
     {
         foreach (NodeId voter in InForce.Voters)
         {
-            if (Policy.TwoNode
-                && State.OpenOperations.Count == 0
-                && State.FindNode(voter) is { State: NodeLifeState.Up, Intent: NodeIntent.SetAside }
-                && State.FindNode(InForce.PartnerOf(voter)) is { Intent: NodeIntent.Serve, IsArbiter: false } partner
-                && State.Shutdown.Stays(partner.Id))
+            if (State.OpenOperations.Count == 0
+                && State.FindNode(voter) is { State: NodeLifeState.Up } node
+                && LeavesVoteTo(node, InForce.PartnerOf(voter)))
             {
-                return Without(ConfigurationStep.Demote(voter), mayShrink: true);
+                ConfigurationChange change = new(ConfigurationStep.Demote(voter));
+                return GoesOn(change) ? change : null;
             }
         }
 
         return null;
+    }
+
+    /// <summary>Whether a node lets its partner vote alone. An older leader would promote it unless drained.</summary>
+    private bool LeavesVoteTo(NodeRecord node, NodeId partner)
+    {
+        return Policy.TwoNode
+            && (node.Intent == NodeIntent.SetAside
+                || (node.Intent == NodeIntent.Maintain && State.FeatureLevel >= FeatureLevels.Intent))
+            && State.FindNode(partner) is { Intent: NodeIntent.Serve, IsArbiter: false } working
+            && State.Shutdown.Stays(partner)
+            && State.OpenOperation(partner, working.Incarnation) is null;
     }
 
     /// <summary>More vote than are wanted: of those that are no arbiters, one that is not up goes first, then who came late. The leader keeps its seat.</summary>
@@ -296,7 +303,8 @@ internal sealed record VoterPlan(
     }
 
     private bool CouldVote(NodeRecord node) => node is { State: NodeLifeState.Up, IsDraining: false }
-        && InForce.IsLearner(node.Id) && Answers(node.Id) && IsCaughtUp(node.Id);
+        && InForce.IsLearner(node.Id) && Answers(node.Id) && IsCaughtUp(node.Id)
+        && !(InForce.Voters.Length == 1 && LeavesVoteTo(node, InForce.Voters[0]));
 
     /// <summary>The learner that is to vote next, if any is there.</summary>
     private NodeRecord? Candidate()

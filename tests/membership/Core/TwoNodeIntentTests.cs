@@ -10,21 +10,29 @@ public sealed class TwoNodeIntentTests
     [InlineData(2)]
     public void A_node_in_maintenance_does_not_fence_its_peer(int node)
     {
-        FencingRig rig = CutAfter(new() { Node = (uint)node, Maintenance = true }, seconds: 1);
+        // It keeps its vote, because its peer is drained.
+        var rig = new FencingRig();
+        rig.Submit(new Command { NodeConfigure = new() { Node = (uint)(3 - node), Draining = true, Who = "ann" } });
+        rig.Submit(new Command { NodeConfigure = new() { Node = (uint)node, Maintenance = true, Who = "ann" } });
+        rig.Run(1);
+        rig.Disturb(rig[node], 30, cuts: true);
 
         Assert.Empty(rig.Orders);
         Assert.Contains("this node is in maintenance", rig[node].Node.StandoffState(rig.Cluster.Now), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void The_peer_of_a_node_that_is_set_aside_keeps_its_lease_and_the_vote_returns_afterwards(int node)
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    public void The_peer_of_a_node_in_maintenance_keeps_its_lease_and_the_vote_returns_afterwards(int node, bool isDrained)
     {
-        FencingRig rig = CutAfter(new() { Node = (uint)node, Maintenance = true, Draining = true }, seconds: 3);
+        FencingRig rig = CutAfter(new() { Node = (uint)node, Maintenance = true, Draining = isDrained }, seconds: 3);
         Assert.True(rig[3 - node].Node.LeaseDeadline > rig.Cluster.Now);
 
-        rig.Submit(new Command { NodeConfigure = new() { Node = (uint)node, Draining = false, Who = "ann" } });
+        rig.Run(3);
+        rig.Submit(new Command { NodeConfigure = new() { Node = (uint)node, Draining = false, Maintenance = false, Who = "ann" } });
         rig.Run(10);
 
         Assert.True(rig[3 - node].Node.State.Configuration.IsVoter(rig[node].Id));

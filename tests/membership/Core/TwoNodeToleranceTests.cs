@@ -81,7 +81,9 @@ public sealed class TwoNodeToleranceTests
     [Fact]
     public void A_peer_in_maintenance_is_waited_for()
     {
+        // It keeps its vote, because n1 is drained.
         var rig = new FencingRig();
+        rig.Submit(new Command { NodeConfigure = new() { Node = 1, Draining = true, Who = "ann" } });
         rig.Submit(new Command { NodeConfigure = new() { Node = 2, Maintenance = true, Who = "ann" } });
         rig.Run(1);
         rig.Disturb(rig[2], 60);

@@ -194,6 +194,22 @@ public sealed class VoterPlanTests
     }
 
     [Fact]
+    public void One_of_two_in_maintenance_has_no_vote_until_its_partner_leaves()
+    {
+        Raise(FeatureLevels.Intent);
+        _inForce = new([new(1), new(2)], learners: [new(3)]);
+        _policy = _policy with { TwoNode = true };
+        _driver.Leave(3);
+        _driver.Configure(new NodeConfigure { Node = 2, Maintenance = true });
+        Assert.Equal("Demote #2", Take());
+        Assert.Null(Next());
+
+        _driver.Leave(1);
+
+        Assert.Equal("Demote #1, Promote #2", Take());
+    }
+
+    [Fact]
     public void Nothing_is_begun_that_those_who_answer_can_not_decide()
     {
         // n1 has n2 switched off and goes on without it, which it may only as one of two: with n3 it would be a majority of three, but this could not be decided.
