@@ -96,7 +96,23 @@ public sealed class RestartStateTests
 
         Assert.True(Announce(2).Accepted);
         Assert.Contains("noQuorumStopAfter", Announce(3).Detail, StringComparison.Ordinal);
+
+        _driver.Down(2);
+        Assert.Contains("noQuorumStopAfter", Announce(3).Detail, StringComparison.Ordinal);
         Assert.True(Announce(3, graceMs: 5_000).Accepted);
+    }
+
+    [Fact]
+    public void Voters_that_are_upgraded_together_restart_in_turn()
+    {
+        Assert.True(Announce(2).Accepted);
+        Assert.Contains("restarting on n2", Announce(3).Detail, StringComparison.Ordinal);
+        Assert.True(_driver.State.WhyNoRestart(_driver.Node(3), TimeSpan.FromSeconds(15))!.IsTemporary);
+
+        Resume(2);
+        Announce(2, graceMs: 0, resumptions: 1);
+
+        Assert.True(Announce(3).Accepted);
     }
 
     [Fact]

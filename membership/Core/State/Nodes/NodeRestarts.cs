@@ -64,9 +64,18 @@ internal sealed class NodeRestarts(
             : others.Length > 0 && policy.NoQuorum == NoQuorumPolicy.Stop && policy.NoQuorumStopAfter <= grace
             ? "quorum.noQuorum could end their locks; bring another voter up, or set quorum.noQuorumStopAfter above the grace"
             : null;
-        return harm is null ? null : new(
+        return harm is null ? AwaitTurn(others) : new(
             $"the other nodes would have no quorum meanwhile, and {harm}",
             IsTemporary: restarting is not null || quorum.WouldLeaveNoQuorum(node));
+    }
+
+    /// <summary>Daemons that are upgraded at the same time take turns, so that the voters are not away together.</summary>
+    private RestartRefusal? AwaitTurn(NodeRecord[] others)
+    {
+        return context.FeatureLevel >= FeatureLevels.Intent
+            && Array.Find(others, other => other.IsRestarting && voters.Configuration.IsVoter(other.Id)) is { } restarting
+                ? new($"clusterd is restarting on {restarting.Name}; wait for that", IsTemporary: true)
+                : null;
     }
 
     public CommandOutcome Announce(NodeRestart restart)
