@@ -28,6 +28,24 @@ public enum RestartMutations
     /// <summary>After a cold start, wait for a node that the cluster has switched off itself (breaks L2).</summary>
     AwaitSwitchedOff = 1 << 6,
 
+    /// <summary>Take the vote of a drained node of three that has left (breaks L7).</summary>
+    TakeRebootingVote = 1 << 7,
+
+    /// <summary>Let one of two nodes vote during its maintenance (breaks L7).</summary>
+    KeepMaintainedVote = 1 << 8,
+
+    /// <summary>Let a majority of the voters restart at once (breaks L7).</summary>
+    RestartTogether = 1 << 9,
+
+    /// <summary>Leave a node running that joins during a shutdown (breaks L7).</summary>
+    IgnoreLatecomer = 1 << 10,
+
+    /// <summary>Let the drained one of two nodes win the race (breaks L7).</summary>
+    DrainedGoesFirst = 1 << 11,
+
+    /// <summary>Let a node in maintenance fence a peer that may be running (breaks L7).</summary>
+    FenceFromMaintenance = 1 << 12,
+
     /// <summary>Exit after leaving, although members need the vote (breaks L3).</summary>
     ExitWithVote = 1 << 20,
 

@@ -42,6 +42,11 @@ internal sealed class ShutdownOrder(SettingsInForce settings, ClusterState state
             _newestOrdered = Math.Max(_newestOrdered, node.Incarnation.Value);
         }
 
+        if (Mutants.IsOn(state.RestartMutations, RestartMutations.IgnoreLatecomer))
+        {
+            return;
+        }
+
         if (_request == 0 && now >= _repeatAt && HasLatecomer && host.KnowsOfQuorum(now))
         {
             _request = host.Submit(new Command { ClusterShutdown = new() { Who = ShutdownRules.Repeater } });

@@ -105,6 +105,11 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     private TimeSpan WaitFor(NodeRecord peer, bool isFirst)
     {
         bool yields = Yields(peer);
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.DrainedGoesFirst))
+        {
+            yields = false;
+        }
+
         TimeSpan turn = !isFirst ? Delay : yields ? 2 * Delay : TimeSpan.Zero;
         TimeSpan last = _doubt is { } doubt ? RoundUp(doubt.Longest + (2 * Delay)) : _applied + (2 * Delay);
         AllowanceKind allowance = SilenceAllowance.Of(peer, state, settings.Timing.Tolerance).Kind;

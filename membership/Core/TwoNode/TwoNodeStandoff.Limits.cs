@@ -41,7 +41,13 @@ internal sealed partial class TwoNodeStandoff
             return $"operation {operation!.Id.Value} is held back: {operation.HoldDetail}";
         }
 
-        if (GivesWay(peer))
+        bool givesWay = GivesWay(peer);
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.FenceFromMaintenance))
+        {
+            givesWay = false;
+        }
+
+        if (givesWay)
         {
             return "this node is in maintenance, so it does not fence a peer that may be running";
         }

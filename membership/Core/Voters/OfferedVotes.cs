@@ -12,6 +12,11 @@ internal static class OfferedVotes
     /// <summary>At older levels the state refuses a second leave until the first node has lost its vote.</summary>
     public static bool AreAllTaken(ClusterState state)
     {
+        if (Mutants.IsOn(state.RestartMutations, RestartMutations.TakeRebootingVote))
+        {
+            return true;
+        }
+
         return state.FeatureLevel < FeatureLevels.Intent;
     }
 

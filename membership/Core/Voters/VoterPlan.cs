@@ -230,6 +230,11 @@ internal sealed record VoterPlan(
     /// <summary>Whether a node lets its partner vote alone. An older leader would promote it unless drained.</summary>
     private bool LeavesVoteTo(NodeRecord node, NodeId partner)
     {
+        if (Mutants.IsOn(State.RestartMutations, RestartMutations.KeepMaintainedVote))
+        {
+            return false;
+        }
+
         return Policy.TwoNode
             && (node.Intent == NodeIntent.SetAside
                 || (node.Intent == NodeIntent.Maintain && State.FeatureLevel >= FeatureLevels.Intent))

@@ -12,7 +12,7 @@ internal sealed class FencingRig
 {
     private readonly MonotonicTime _start;
 
-    public FencingRig(int size = 2, uint favoured = 1, ToleranceMutations mutations = default)
+    public FencingRig(int size = 2, uint favoured = 1, ToleranceMutations mutations = default, RestartMutations work = default)
     {
         Dictionary<NodeId, IReadOnlyList<int>> levels = new() { [new(1)] = [1, 2], [new(2)] = [1, 2], [new(3)] = [1, 2] };
         QuorumPolicy two = new() { TwoNode = true, TwoNodeDelay = TimeSpan.FromSeconds(4), TwoNodeFavoured = new(favoured) };
@@ -20,6 +20,7 @@ internal sealed class FencingRig
         {
             Quorum = size == 2 ? two : options.Quorum,
             SelfFencing = TimeSpan.FromSeconds(size == 2 ? 0 : 15),
+            RestartMutations = work,
             Fencing = new FencePolicy { Levels = levels },
         });
         Cluster.Run(7);

@@ -72,6 +72,11 @@ internal sealed class NodeRestarts(
     /// <summary>Daemons that are upgraded at the same time take turns, so that the voters are not away together.</summary>
     private RestartRefusal? AwaitTurn(NodeRecord[] others)
     {
+        if (Mutants.IsOn(context.RestartMutations, RestartMutations.RestartTogether))
+        {
+            return null;
+        }
+
         return context.FeatureLevel >= FeatureLevels.Intent
             && Array.Find(others, other => other.IsRestarting && voters.Configuration.IsVoter(other.Id)) is { } restarting
                 ? new($"clusterd is restarting on {restarting.Name}; wait for that", IsTemporary: true)
