@@ -29,6 +29,13 @@ internal static class DataDirectory
 
         // A former life may have been killed between a rename and the sync after it: what is read here, and then promised on its strength, must not be undone by a power cut (S2).
         Sync(directory);
+        if (WhyOvertaken(directory) == Rejoining.Reason && OwnerOf(directory) == (clusterId, self.Id))
+        {
+            Rejoining.SetLogAside(directory);
+            File.Delete(Path.Combine(directory, OvertakenName));
+            Sync(directory);
+        }
+
         if (WhyOvertaken(directory) is { } why)
         {
             throw new InvalidOperationException($"{directory} must not be used any more: {why}");

@@ -29,8 +29,11 @@ public sealed partial class NodeRuntime
         }
         else if (Interlocked.Exchange(ref _overtaken, 1) == 0)
         {
+            // A member of the old cluster disproves that all had stopped, so an operator has to look at it.
+            bool isInvited = later.InvitesFormerNodes && _lease.Current.Incarnation.Value == 0;
+
             // It ends the process; where that is left to the owner, it fails as any other end does.
-            _ = Task.Run(() => EndOvertaken(why));
+            _ = Task.Run(() => EndOvertaken(why, isInvited));
         }
     }
 
@@ -46,13 +49,14 @@ public sealed partial class NodeRuntime
         }
     }
 
-    private void EndOvertaken(string why)
+    private void EndOvertaken(string why, bool isInvited)
     {
         try
         {
+            why = isInvited && Rejoining.IsSafe(_options.DataDirectory, _options.Self) ? Rejoining.Reason : why;
             DataDirectory.NoteOvertaken(_options.DataDirectory, why);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidOperationException)
         {
             // It ends all the same, and will find out again when it is started.
             RuntimeLog.BackgroundFailed(_logger, "recording that the cluster was recovered or restored", e.Message);

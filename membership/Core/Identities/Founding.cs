@@ -28,6 +28,10 @@ public readonly record struct Founding(ulong Value)
     /// <summary>The greatest number of a founding: those after it would leave too few generations.</summary>
     public const ulong GreatestNumber = (GreatestGeneration / GenerationsLeftOut) - 1;
 
+    // Part of the mark, because that is all that nodes of different foundings tell each other, and every release passes it on.
+    private const ulong InvitationMask = 0xFFFFUL << 24;
+    private const ulong Invitation = 0x524AUL << 24;
+
     private static readonly MessageParser<SavedFounding> s_parser = SavedFounding.Parser.WithDiscardUnknownFields(true);
 
     /// <summary>The cluster as it was first founded.</summary>
@@ -47,6 +51,13 @@ public readonly record struct Founding(ulong Value)
 
     /// <summary>Its number: later ones have greater ones.</summary>
     public ulong Number => Value >> IndexBits;
+
+    /// <summary>Whether an operator has confirmed that all nodes had stopped, so they may rejoin without their logs.</summary>
+    public bool InvitesFormerNodes => (Value & InvitationMask) == Invitation;
+
+    /// <summary>The same number, with a mark that sets or clears <see cref="InvitesFormerNodes"/>.</summary>
+    public Founding WithInvitation(bool invites) =>
+        invites == InvitesFormerNodes ? this : new((Value & ~InvitationMask) | (invites ? Invitation : 0));
 
     /// <summary>The index before its first entry: all that was numbered before is smaller.</summary>
     public LogIndex Start => new(Number << IndexBits);

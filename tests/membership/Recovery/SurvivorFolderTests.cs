@@ -53,6 +53,32 @@ public sealed class SurvivorFolderTests : IDisposable
         Assert.Contains("already prepared", Assert.Throws<RecoveryException>(() => SurvivorFolder.Recover(folder, "ann", 6, s_now)).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, 5UL, 0)]
+    [InlineData(false, 5UL, 2)]
+    [InlineData(false, 0x524A000005UL, 2)]
+    public void Only_a_confirmation_that_all_have_stopped_releases_and_invites_them(bool allStopped, ulong mark, int unproven)
+    {
+        string folder = _cluster.Folder(1);
+
+        SurvivorRecovery done = SurvivorFolder.Recover(folder, "ann", mark, s_now, allStopped: allStopped);
+
+        Founding founding = Founding.In(WalInspector.Load(folder).Snapshot!.State);
+        Assert.Equal((1UL, allStopped, unproven), (founding.Number, founding.InvitesFormerNodes, done.Unproven.Count));
+    }
+
+    [Fact]
+    public void The_only_initial_member_does_not_empty_its_log_by_itself()
+    {
+        string folder = _cluster.Folder(1);
+        Assert.True(Rejoining.IsSafe(folder, new NodeId(1)));
+
+        FoundersFile.Write(folder, OldCluster.Founders.Take(1));
+
+        Assert.False(Rejoining.IsSafe(folder, new NodeId(1)));
+        Assert.True(Rejoining.IsSafe(folder, new NodeId(2)));
+    }
+
     [Fact]
     public void Whoever_recovers_a_second_survivor_names_the_first_founding_and_uses_none_of_its_numbers()
     {

@@ -58,6 +58,29 @@ public sealed class LaterFoundingTests
         Assert.True(HasEnded(cluster[3]));
     }
 
+    [Fact]
+    public async Task After_all_have_stopped_one_command_lets_two_of_three_continue()
+    {
+        await using TestCluster cluster = new();
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
+        await cluster.WaitUntilUpAsync();
+        await Eventually.Holds(
+            () => cluster.Nodes.All(node => node.Runtime.Status.FeatureLevel == FeatureLevels.Understood), "the newest level");
+        await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
+
+        SurvivorFolder.Recover(cluster[1].Options.DataDirectory, "ann", mark: 5, DateTimeOffset.UtcNow, allStopped: true);
+        await cluster[1].StartAsync();
+        await cluster[1].WaitUntilUpAsync();
+        await cluster[2].StartAsync();
+        await Assert.ThrowsAsync<OvertakenException>(() => Eventually.Ends(cluster[2].Runtime.Completion, "n2 to exit"));
+        await cluster[2].KillAsync();
+        await cluster[2].StartDaemonAsync();
+
+        await cluster[2].WaitUntilUpAsync();
+        Assert.False(HasEnded(cluster[2]));
+        Assert.NotEmpty(Directory.GetFiles(Path.Combine(cluster[2].Options.DataDirectory, "log-before-rejoin-1")));
+    }
+
     private static async Task RecoverAsync(TestNode node)
     {
         await node.KillAsync();

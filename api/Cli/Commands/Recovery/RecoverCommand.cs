@@ -22,6 +22,13 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<bool> _force = new("--force") { Description = "Continue even if another node's daemon responds." };
 
+    private readonly Option<bool> _allStopped = new("--all-stopped")
+    {
+        Description =
+            "Confirm that every other node is off, has rebooted or was stopped cleanly. Their locks are released without "
+            + "a fence, and they rejoin by themselves.",
+    };
+
     private readonly Option<ulong> _after = new("--after")
     {
         Description =
@@ -40,7 +47,7 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
             "recover",
             "Offline: recover from one survivor after a majority of the voters is permanently lost. It becomes the only voter. What the lost nodes held is released only when they are proven stopped.")
         {
-            _directory, _compare, _check, _force, _after, _who, _yes,
+            _directory, _compare, _check, _force, _allStopped, _after, _who, _yes,
         };
         command.SetAction((result, cancellation) => OfflineGuard.RunAsync(() => RunAsync(result, cancellation)));
         return command;
@@ -65,14 +72,21 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
             return ExitCode.Ok;
         }
 
+        bool allStopped = result.GetValue(_allStopped);
+        if (allStopped && result.GetValue(_force))
+        {
+            throw new CliException(ExitCode.Usage, "--all-stopped can't be used with --force: stop clusterd on all nodes first.");
+        }
+
         await RequireLostAsync(own, result.GetValue(_force), cancellation).ConfigureAwait(false);
         string who = CommonOptions.Who(result, _who, console);
         ulong after = result.GetValue(_after);
         await TypedConfirmation.AskAsync(
-            console, own.Cluster, SurvivorScreen.Warning(own, after), OfflineGuard.IsConfirmed(result.GetValue(_yes), own.Cluster), cancellation, "the cluster's name").ConfigureAwait(false);
+            console, own.Cluster, SurvivorScreen.Warning(own, after, allStopped),
+            OfflineGuard.IsConfirmed(result.GetValue(_yes), own.Cluster), cancellation, "the cluster's name").ConfigureAwait(false);
         ulong mark = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        SurvivorRecovery done = SurvivorFolder.Recover(directory, who, mark, DateTimeOffset.UtcNow, after);
-        await console.Out.WriteLineAsync(json ? JsonSerializer.Serialize(done, RecoveryJson.Default.SurvivorRecovery) : SurvivorScreen.Of(own, done)).ConfigureAwait(false);
+        SurvivorRecovery done = SurvivorFolder.Recover(directory, who, mark, DateTimeOffset.UtcNow, after, allStopped);
+        await console.Out.WriteLineAsync(json ? JsonSerializer.Serialize(done, RecoveryJson.Default.SurvivorRecovery) : SurvivorScreen.Of(own, done, allStopped)).ConfigureAwait(false);
         return ExitCode.Ok;
     }
 
@@ -111,7 +125,7 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
             throw new CliException(
                 ExitCode.Refused,
                 $"These nodes respond: {string.Join(", ", running)}. If they are part of a majority, the cluster is still running, and {own.Name} only has to reach it. Otherwise stop clusterd there first: those nodes "
-                    + "must rejoin with empty data folders. --force continues anyway.");
+                    + "must rejoin with empty data folders, unless you give --all-stopped. --force continues anyway.");
         }
     }
 }

@@ -57,7 +57,8 @@ internal static class NoQuorumAdvice
     private static string Recover(string self, QuorumFacts known) =>
         $"stop clusterd and the lock managers on {self}, and run: clusterctl recover {Quoted(known.DataFolder)}; then start "
         + $"them again. That loses the changes of settings, devices, nodes and tokens that {self} has missed, and the other "
-        + "nodes can rejoin only with empty data folders";
+        + "nodes can rejoin only with empty data folders. If all of them are off or were stopped cleanly, add --all-stopped: "
+        + "their locks are then released without a fence, and they rejoin by themselves";
 
     private static string Quoted(string path) => path.All(letter => char.IsLetterOrDigit(letter) || "/._-".Contains(letter))
         ? path

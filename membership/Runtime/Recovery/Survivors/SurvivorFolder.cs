@@ -50,10 +50,12 @@ public static class SurvivorFolder
     /// <param name="mark">Drawn at random: tells this founding from another one that somebody may begin from another survivor.</param>
     /// <param name="now">The time.</param>
     /// <param name="after">The number of the last founding that ran, when the cluster was founded anew since the folder was in use; otherwise 0.</param>
+    /// <param name="allStopped">The operator confirms that nothing of the old cluster runs on any other node.</param>
     /// <returns>What was done, and where the former log is kept.</returns>
     /// <exception cref="RecoveryException">It can't be done; the folder is as it was.</exception>
     /// <exception cref="IOException">The disk failed or is full; the folder is as it was, or run it again.</exception>
-    public static SurvivorRecovery Recover(string directory, string who, ulong mark, DateTimeOffset now, ulong after = 0)
+    public static SurvivorRecovery Recover(
+        string directory, string who, ulong mark, DateTimeOffset now, ulong after = 0, bool allStopped = false)
     {
         directory = Path.GetFullPath(directory);
         (_, NodeId self) = OwnerOf(directory);
@@ -73,9 +75,11 @@ public static class SurvivorFolder
         }
 
         ulong number = Foundings.Next(founding, after, steps: 1);
+        NodeId[] all = [.. SavedState.Parser.ParseFrom(state).Nodes.Select(node => new NodeId(node.Id))];
         RefoundedState begun = Begin(state, new RefoundingPlan
         {
-            Founding = Founding.Of(number, mark),
+            Founding = Founding.Of(number, mark).WithInvitation(allStopped),
+            Stopped = Array.FindAll(all, node => allStopped && node != self),
             Voters = [self],
             Survivor = self,
             Who = who,
