@@ -32,7 +32,8 @@ public sealed class TwoNodeIntentTests
         Assert.True(rig[3 - node].Node.LeaseDeadline > rig.Cluster.Now);
 
         rig.Run(3);
-        rig.Submit(new Command { NodeConfigure = new() { Node = (uint)node, Draining = false, Maintenance = false, Who = "ann" } });
+        NodeConfigure end = new() { Node = (uint)node, Draining = false, Maintenance = false, Who = "ann" };
+        rig.Submit(new Command { NodeConfigure = end });
         rig.Run(10);
 
         Assert.True(rig[3 - node].Node.State.Configuration.IsVoter(rig[node].Id));

@@ -83,10 +83,13 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
         ulong after = result.GetValue(_after);
         await TypedConfirmation.AskAsync(
             console, own.Cluster, SurvivorScreen.Warning(own, after, allStopped),
-            OfflineGuard.IsConfirmed(result.GetValue(_yes), own.Cluster), cancellation, "the cluster's name").ConfigureAwait(false);
+            OfflineGuard.IsConfirmed(result.GetValue(_yes), own.Cluster),
+            cancellation, "the cluster's name").ConfigureAwait(false);
         ulong mark = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         SurvivorRecovery done = SurvivorFolder.Recover(directory, who, mark, DateTimeOffset.UtcNow, after, allStopped);
-        await console.Out.WriteLineAsync(json ? JsonSerializer.Serialize(done, RecoveryJson.Default.SurvivorRecovery) : SurvivorScreen.Of(own, done, allStopped)).ConfigureAwait(false);
+        await console.Out.WriteLineAsync(json
+            ? JsonSerializer.Serialize(done, RecoveryJson.Default.SurvivorRecovery)
+            : SurvivorScreen.Of(own, done, allStopped)).ConfigureAwait(false);
         return ExitCode.Ok;
     }
 
