@@ -103,6 +103,9 @@ public static class FeatureLevels
     /// <summary>An absent member blocks only what its lock summary names (L6). Came with the same release.</summary>
     public const uint Summaries = Rollback;
 
+    /// <summary>Services, tokens and all other writes have events.</summary>
+    public const uint Notes = Rollback;
+
     /// <summary>Fences of running nodes are limited too, and can be held (L8). Came with the same release.</summary>
     public const uint Gate = Rollback;
 
@@ -167,6 +170,7 @@ public static class FeatureLevels
         Command.KindOneofCase.NodeStable => Tolerance,
         Command.KindOneofCase.WorkloadDeclare or Command.KindOneofCase.ReleaseReport => Tolerance,
         Command.KindOneofCase.ArchiveMark => Archive,
+        Command.KindOneofCase.HistoryNote => Notes,
         Command.KindOneofCase.GuardExtend => Tolerance,
         Command.KindOneofCase.CutResolve or Command.KindOneofCase.CutReport => Tolerance,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,

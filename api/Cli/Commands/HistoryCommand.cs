@@ -18,7 +18,7 @@ internal sealed class HistoryCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string?> _text = new("--text") { Description = "Only lines that contain this text, ignoring case.", HelpName = "TEXT" };
 
-    private readonly Option<string?> _kind = new("--kind") { Description = "Only one kind: node, fence, group, settings, or history (the archive's own entries).", HelpName = "KIND" };
+    private readonly Option<string?> _kind = new("--kind") { Description = "Only one kind: node, fence, group, settings, service, token, action, or history (the archive's own entries).", HelpName = "KIND" };
 
     private readonly Option<string?> _operation = new("--operation") { Description = "Only entries of this fence operation.", HelpName = "ID" };
 

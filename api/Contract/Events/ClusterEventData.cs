@@ -20,3 +20,17 @@ public sealed record EventVoter(uint Id, uint Votes);
 /// <summary>Wait-for-all has ended, and the cluster proceeds.</summary>
 /// <param name="Who">Who chose to continue without the unseen nodes; absent if all were seen.</param>
 public sealed record ClusterAssembledData(string? Who) : EventData;
+
+/// <summary>A token was issued or revoked.</summary>
+/// <param name="Id">The token's id.</param>
+/// <param name="Action">Either issue or revoke.</param>
+/// <param name="Detail">The same in words, with the role of a new access token.</param>
+/// <param name="Who">Who did it.</param>
+public sealed record TokenChangedData(string Id, string Action, string Detail, string Who) : EventData;
+
+/// <summary>A write that has no kind of event of its own.</summary>
+/// <param name="Action">What was done, such as cluster-shutdown, node-leave or log-level.</param>
+/// <param name="Node">The node that it concerns; absent if there is none.</param>
+/// <param name="Detail">The same in words.</param>
+/// <param name="Who">Who did it; where the request came from, if it has no name.</param>
+public sealed record ActionTakenData(string Action, string? Node, string Detail, string Who) : EventData;

@@ -68,6 +68,25 @@ internal static class EventProjection
         Kind.ReadinessChanged => ("readiness-changed", Node(e.ReadinessChanged.Name),
             new FenceReadinessChangedData(
                 e.ReadinessChanged.Name, FencingProjection.Of(e.ReadinessChanged.Readiness), DocumentMap.Optional(e.ReadinessChanged.Because)) { Epoch = e.Epoch }),
+        _ => DescribeNote(e),
+    };
+
+    private static (string Kind, string Subject, EventData Data) DescribeNote(ClusterEvent e) => e switch
+    {
+        { ServiceChanged: { } note } => ("service-changed", $"services/{note.Name}",
+            new ServiceChangedData(note.Name, note.Action, DocumentMap.Optional(note.Node), note.Who) { Epoch = e.Epoch }),
+        { ServiceStarted: { } note } => ("service-started", $"services/{note.Name}",
+            new ServiceStartedData(note.Name, note.Node) { Epoch = e.Epoch }),
+        { ServiceStopped: { } note } => ("service-stopped", $"services/{note.Name}",
+            new ServiceStoppedData(note.Name, note.Node) { Epoch = e.Epoch }),
+        { ServiceFailed: { } note } => ("service-failed", $"services/{note.Name}",
+            new ServiceFailedData(note.Name, note.Node, note.Action, note.Detail) { Epoch = e.Epoch }),
+        { ServiceMoved: { } note } => ("service-moved", $"services/{note.Name}",
+            new ServiceMovedData(note.Name, note.FormerNode, note.Node) { Epoch = e.Epoch }),
+        { TokenChanged: { } note } => ("token-changed", $"tokens/{note.Name}",
+            new TokenChangedData(note.Name, note.Action, note.Detail, note.Who) { Epoch = e.Epoch }),
+        { ActionTaken: { } note } => ("action-taken", note.Node.Length > 0 ? Node(note.Node) : "cluster",
+            new ActionTakenData(note.Action, DocumentMap.Optional(note.Node), note.Detail, note.Who) { Epoch = e.Epoch }),
         _ => ("unknown", "cluster", new UnknownData { Epoch = e.Epoch }),
     };
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
+using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
@@ -13,6 +14,8 @@ namespace Cluster.Api.Server.Http;
 /// </summary>
 internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
 {
+    private static readonly TimeSpan s_recordWait = TimeSpan.FromSeconds(2);
+
     private ICluster? _after;
 
     /// <summary>True when the request only asks what would be: then nothing may change anywhere. What does not go through this writer has to heed it by itself.</summary>
@@ -21,8 +24,16 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     /// <summary>What the request is about, in words, for the audit: what was submitted, unless its endpoint has said it better. Null when it has not come so far.</summary>
     public string? Deed { get; set; }
 
+    /// <summary>The author of an action in the history; null if the request names none, and its sender stands there.</summary>
+    public string? Who { get; set; }
+
+    /// <summary>The node that an action concerns, if any.</summary>
+    public string? Node { get; set; }
+
     /// <summary>The cluster with the effect of what was submitted: as it is, or in a dry run as it would be.</summary>
     public ICluster After => _after ?? cluster;
+
+    private string Author => Who ?? (Caller.Current is { Name.Length: > 0 } named ? named.Name : Caller.Current?.Origin ?? "");
 
     /// <param name="what">What is asked, as the beginning of a sentence.</param>
     /// <param name="command">The command.</param>
@@ -32,6 +43,11 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     public async Task<CommandOutcome> SubmitAsync(string what, Command command, CancellationToken cancellation, bool needsQuorum = true)
     {
         Deed ??= what;
+        if (command.Notes.Count == 0 && WriteNotes.Of(command, what, Author, Node) is { } note)
+        {
+            command.Notes.Add(note);
+        }
+
         command.RequiredLevel = Math.Max(command.RequiredLevel, FeatureLevels.NeededBy(command));
         ClusterDocument seen = await WaitForLeaderAsync(what, needsQuorum, cancellation).ConfigureAwait(false);
         await WaitForLevelAsync(what, command.RequiredLevel, seen, cancellation).ConfigureAwait(false);
@@ -60,6 +76,36 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
         }
 
         return outcome.Accepted ? outcome : throw Problems.Refused(what, outcome);
+    }
+
+    /// <summary>
+    /// Records what was done outside the log, even if the caller has gone. Such a write needs no quorum, and so does not fail
+    /// for want of its record: the audit line says so instead.
+    /// </summary>
+    public async Task RecordAsync(string action, string what, string? node)
+    {
+        Deed = what;
+        if (IsDry)
+        {
+            return;
+        }
+
+        Command command = new() { RequiredLevel = FeatureLevels.Notes, HistoryNote = new() };
+        command.Notes.Add(WriteNotes.Action(action, what, Author, node));
+        using var limit = new CancellationTokenSource(s_recordWait);
+        try
+        {
+            ClusterDocument now = await cluster.ReadAsync(limit.Token).ConfigureAwait(false);
+            if (now.FeatureLevel >= FeatureLevels.Notes
+                && !(now.Quorum.Quorate && (await cluster.SubmitAsync(command, limit.Token).ConfigureAwait(false)).Accepted))
+            {
+                Deed = $"{what} (not in the history)";
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            Deed = $"{what} (perhaps not in the history)";
+        }
     }
 
     /// <summary>Waits until this node knows what others changed before.</summary>

@@ -55,6 +55,11 @@ public sealed partial class ClusterState
         _releases.Follow(events, firstEvent);
         _drills.Follow(command, outcome, this);
         _runningFences.Follow();
+        if (outcome.Accepted && command.Notes.Count > 0)
+        {
+            CommandNotes.Emit(command, _context, _services);
+        }
+
         if (command.Request != 0)
         {
             _requests.Remember(proposer, command.Request, outcome);
@@ -134,6 +139,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.StopSign => _signs.Record(command.StopSign),
         Command.KindOneofCase.NodeCopied => _succession.NoteCopy(command.NodeCopied),
         Command.KindOneofCase.ArchiveMark => _archive.Advance(command.ArchiveMark),
+        Command.KindOneofCase.HistoryNote => _context.Accepted(),
         Command.KindOneofCase.DrillOpen => _drills.Open(command.DrillOpen, this),
         Command.KindOneofCase.DrillStep => _drills.Step(command.DrillStep, this),
         Command.KindOneofCase.ServiceWrite => _services.Write(command.ServiceWrite),

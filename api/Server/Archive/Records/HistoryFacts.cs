@@ -14,7 +14,7 @@ public sealed record HistoryFacts(IReadOnlyList<string> Nodes, IReadOnlyList<str
 {
     private const string None = "none";
 
-    private static readonly string[] s_nodes = ["node", "executor"];
+    private static readonly string[] s_nodes = ["node", "executor", "formerNode"];
     private static readonly string[] s_who = ["who", "requester", "overriddenBy"];
 
     /// <summary>Reads a CloudEvents document.</summary>

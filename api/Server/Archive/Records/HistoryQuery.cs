@@ -6,11 +6,14 @@ public sealed record HistoryQuery
     /// <summary>The kinds that <see cref="Family"/> takes, with what belongs to each beyond kinds that begin alike.</summary>
     private static readonly SortedDictionary<string, string[]> s_families = new(StringComparer.Ordinal)
     {
+        ["action"] = [],
         ["fence"] = ["devices-changed", "readiness-changed", "workload-release"],
         ["group"] = ["groups-forgotten"],
         ["history"] = [],
         ["node"] = ["voters-changed", "cluster-assembled"],
+        ["service"] = [],
         ["settings"] = [],
+        ["token"] = [],
     };
 
     /// <summary>What <see cref="Family"/> may be.</summary>

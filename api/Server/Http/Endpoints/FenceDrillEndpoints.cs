@@ -69,6 +69,7 @@ internal static class FenceDrillEndpoints
             BootTimeoutMs = Milliseconds(body.BootTimeoutSeconds, "bootTimeoutSeconds", DefaultBootSeconds),
             FileLevels = { await DrillReadiness.FileLevelsToDrillAsync(engine, node.Name, cancellation).ConfigureAwait(false) },
         };
+        (writer.Who, writer.Node) = (open.Who, node.Name);
         CommandOutcome outcome = await writer
             .SubmitAsync($"A fencing drill of {node.Name}", new Command { DrillOpen = open }, cancellation).ConfigureAwait(false);
         FenceDrillDocument drill = await FindAsync(outcome.Id, writer.After, cancellation).ConfigureAwait(false)

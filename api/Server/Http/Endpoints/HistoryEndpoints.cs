@@ -44,7 +44,7 @@ internal static class HistoryEndpoints
         [Description("Only entries with this evidence, e.g. observed-off.")] string? evidence,
         [Description("Only entries requested, changed or confirmed by a user whose name contains this text.")] string? who,
         [Description("Only entries with this text in one of their values, ignoring case.")] string? text,
-        [Description("Only one kind: node, fence, group, settings, or history for the archive's own entries.")] string? kind,
+        [Description("Only one kind: node, fence, group, settings, service, token, action, or history for the archive's own entries.")] string? kind,
         [Description("Nothing older than this time, e.g. 2026-05-01T14:30:00Z.")] string? from,
         [Description("Nothing newer than this time.")] string? to,
         CancellationToken cancellation)

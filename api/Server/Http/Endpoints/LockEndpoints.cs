@@ -73,7 +73,10 @@ internal static class LockEndpoints
             Process = QueryValues.Number(process, "process", 0, 1, int.MaxValue),
             Session = session is null ? null : (ulong)QueryValues.Number(session, "session", 0, 1, int.MaxValue),
         };
-        return TypedResults.Ok(await locks.EndSessionsAsync(space, order, node, cancellation).ConfigureAwait(false));
+        LockSessionsEndedDocument ended = await locks.EndSessionsAsync(space, order, node, cancellation).ConfigureAwait(false);
+        string what = $"Ending sessions of process {order.Process} in lock space {space}";
+        await writer.RecordAsync("sessions-end", what, Problems.Shown(node)).ConfigureAwait(false);
+        return TypedResults.Ok(ended);
     }
 
     private static async Task<Ok<LockPurgeDocument>> PurgeOrphansAsync(
@@ -96,7 +99,10 @@ internal static class LockEndpoints
             Name = name,
             Process = process is null ? null : QueryValues.Number(process, "process", 0, 1, int.MaxValue),
         };
-        return TypedResults.Ok(await locks.PurgeOrphansAsync(space, order, node, cancellation).ConfigureAwait(false));
+        LockPurgeDocument done = await locks.PurgeOrphansAsync(space, order, node, cancellation).ConfigureAwait(false);
+        string what = $"Releasing {done.Purged} of the orphaned locks in lock space {space}";
+        await writer.RecordAsync("orphans-purge", what, node is null ? null : Problems.Shown(node)).ConfigureAwait(false);
+        return TypedResults.Ok(done);
     }
 
     private static async Task<Ok<LockWaitList>> GetWaitsAsync(

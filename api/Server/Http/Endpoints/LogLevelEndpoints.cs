@@ -49,10 +49,11 @@ internal static class LogLevelEndpoints
 
         TimeSpan? period = body.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : null;
         string node = await NodeAsync(cluster, cancellation).ConfigureAwait(false);
-        writer.Deed = $"Changing the log level to {level.ToString().ToLowerInvariant()}";
+        string what = $"Changing the log level to {level.ToString().ToLowerInvariant()}";
         LogLevelChoice choice = writer.IsDry
             ? new LogLevelChoice((LogLevel)level, DateTimeOffset.UtcNow + period)
             : levels.Change((LogLevel)level, period);
+        await writer.RecordAsync("log-level", what, node).ConfigureAwait(false);
         return TypedResults.Ok(Of(node, levels.Configured, choice));
     }
 

@@ -196,7 +196,8 @@ internal static class NodeChangeEndpoints
     {
         NodeDocument node = await NodeEndpoints.FindAsync(name, cluster, cancellation).ConfigureAwait(false);
         NodeLeaveRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.NodeLeaveRequest, WhoExample).ConfigureAwait(false);
-        writer.Deed = $"The graceful leave of {node.Name}, requested by {RequestBody.Who(body.Who)}{(body.Force == true ? ", even if quorum is lost" : "")}";
+        (writer.Who, writer.Node) = (RequestBody.Who(body.Who), node.Name);
+        writer.Deed = $"The graceful leave of {node.Name}, requested by {writer.Who}{(body.Force == true ? ", even if quorum is lost" : "")}";
         string answering = (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).AnsweredBy;
         if (node.Name != answering)
         {

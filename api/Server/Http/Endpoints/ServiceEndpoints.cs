@@ -23,6 +23,8 @@ internal static class ServiceEndpoints
     /// <summary>A list is one object for as long as it is current. Its index alone could recur after a restore.</summary>
     private static readonly ConditionalWeakTable<ServiceList, string> s_tags = [];
 
+    private static readonly RequestHeaderMetadata s_ifMatch = new("If-Match", "The expected current version, in quotes.");
+
     public static void MapServices(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/v1/services", ListAsync)
@@ -34,7 +36,7 @@ internal static class ServiceEndpoints
         routes.MapGet("/v1/services/{name}", GetAsync)
             .WithName("getService").WithTags("services")
             .WithSummary("One service")
-            .WithDescription("Secrets are shown as their references.")
+            .WithDescription("Secrets are shown as their references. The ETag is the version of the definition.")
             .AnswersProblems(ProblemKinds.UnknownService);
         routes.MapPut("/v1/services/{name}", PutAsync)
             .WithName("putService").WithTags("services")
@@ -43,12 +45,14 @@ internal static class ServiceEndpoints
                 + "service starts at once, as root. Resources can be added at any time, but changed or removed only while it is "
                 + "stopped, or with 'force'. The answer lists what the nodes will stop, start or move.")
             .Accepts<ServiceRequest>("application/json")
-            .Submits(ProblemKinds.InvalidService, ProblemKinds.Conflict);
+            .WithMetadata(s_ifMatch, new RequestHeaderMetadata("If-None-Match", "* requires that the service does not exist."))
+            .Submits(ProblemKinds.InvalidService, ProblemKinds.Conflict, ProblemKinds.ChangedMeanwhile);
         routes.MapDelete("/v1/services/{name}", RemoveAsync)
             .WithName("removeService").WithTags("services")
             .WithSummary("Remove a service")
             .WithDescription("It must be stopped.")
-            .Submits(ProblemKinds.UnknownService, ProblemKinds.Conflict);
+            .WithMetadata(s_ifMatch)
+            .Submits(ProblemKinds.UnknownService, ProblemKinds.Conflict, ProblemKinds.ChangedMeanwhile);
         routes.MapPost("/v1/services/{name}/start", StartAsync)
             .WithName("startService")
             .WithSummary("Start a service")
@@ -91,7 +95,8 @@ internal static class ServiceEndpoints
         .WithTags("services")
         .Takes(ApiRole.Operator)
         .Accepts<ServiceOrderRequest>("application/json")
-        .Submits(ProblemKinds.UnknownService, ProblemKinds.Conflict);
+        .WithMetadata(s_ifMatch)
+        .Submits(ProblemKinds.UnknownService, ProblemKinds.Conflict, ProblemKinds.ChangedMeanwhile);
 
     private static async Task<Results<Ok<ServiceList>, StatusCodeHttpResult>> ListAsync(
         HttpContext context, ICluster cluster, CancellationToken cancellation)
@@ -105,8 +110,12 @@ internal static class ServiceEndpoints
     }
 
     private static async Task<Ok<ServiceDocument>> GetAsync(
-        [Description(NameText)] string name, ICluster cluster, CancellationToken cancellation) =>
-        TypedResults.Ok(Find(name, await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false)));
+        [Description(NameText)] string name, HttpResponse response, ICluster cluster, CancellationToken cancellation)
+    {
+        ServiceDocument service = Find(name, await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false));
+        Tag(service, response);
+        return TypedResults.Ok(service);
+    }
 
     private static async Task<Results<Ok<ServiceChange>, Created<ServiceChange>>> PutAsync(
         [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
@@ -117,6 +126,7 @@ internal static class ServiceEndpoints
             name, body.Service ?? throw Problems.InvalidBody($"'service' is missing. Give its definition, e.g. {Example}."));
         string what = $"Defining service {name}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
+        RequireVersion(name, list, request);
         (ServiceSpec spec, string[] warnings, UniqueParameter[] unique) = await ServiceCheck
             .ReviewAsync(name, wanted, body.Force == true, list, writer.After, cancellation).ConfigureAwait(false);
         var copies = await ServiceCheck.SearchCopiesAsync(name, spec, list, writer.After, cancellation).ConfigureAwait(false);
@@ -124,7 +134,9 @@ internal static class ServiceEndpoints
         Command? command = ServiceCommands.Define(list, name, spec, who, body.Force == true, body.Service is { Stopped: true });
         ServiceDocument after = command is null
             ? Find(name, list)
-            : await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false);
+            : await WriteAsync(what, ServiceNotes.Noted(command, isNew ? "define" : "change"), request, writer, cancellation)
+                .ConfigureAwait(false);
+        Tag(after, request.HttpContext.Response);
         var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings)
         {
             Unique = unique.Length == 0 ? null : unique,
@@ -135,6 +147,7 @@ internal static class ServiceEndpoints
 
     private static async Task<Ok<ServiceRemoval>> RemoveAsync(
         [Description(NameText)] string name,
+        HttpRequest request,
         ClusterWriter writer,
         [Description("Who makes the change; recorded with it. Required.")] string? who,
         CancellationToken cancellation)
@@ -142,7 +155,9 @@ internal static class ServiceEndpoints
         string by = RequestBody.Who(who);
         string what = $"Removing service {Problems.Shown(name)}";
         ServiceList list = await ReadNewestAsync(what, by, writer, cancellation).ConfigureAwait(false);
-        await writer.SubmitAsync(what, ServiceCommands.Remove(Find(name, list), by), cancellation).ConfigureAwait(false);
+        Command command = ServiceNotes.Noted(ServiceCommands.Remove(Find(name, list), by), "remove");
+        RequireVersion(name, list, request);
+        await SubmitAsync(what, command, request, writer, cancellation).ConfigureAwait(false);
         return TypedResults.Ok(new ServiceRemoval(writer.IsDry, name));
     }
 
@@ -183,7 +198,13 @@ internal static class ServiceEndpoints
         ServiceList list = await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false);
         uint self = list.Hosts.FirstOrDefault(host => host.Name == list.AnsweredBy)?.Id ?? 0;
         string what = $"The report of service {Problems.Shown(name)} as {Advice.Word(body.Condition.Phase)}";
-        await writer.SubmitAsync(what, ServiceCommands.Report(name, self, body), cancellation).ConfigureAwait(false);
+        Command command = ServiceCommands.Report(name, self, body);
+        if (list.Services.FirstOrDefault(each => each.Name == name) is { } service)
+        {
+            command.Notes.AddRange(ServiceNotes.Of(service, list.AnsweredBy, body));
+        }
+
+        await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);
         return TypedResults.Ok(await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false));
     }
 
@@ -201,11 +222,15 @@ internal static class ServiceEndpoints
         string what = $"{order} service {Problems.Shown(name)}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
         ServiceDocument service = Find(name, list);
+        RequireVersion(name, list, request);
         if (order is Order.Restarting or Order.Unmanaging)
         {
             ServiceCheck.RequireLevel(what, list);
         }
 
+        string? target = order == Order.Moving && service.Definition.Unmanaged != true
+            ? TargetOf(service, body.Node, list)
+            : null;
         Command command = order switch
         {
             Order.Unmanaging => ServiceCommands.Unmanage(service, who),
@@ -220,10 +245,23 @@ internal static class ServiceEndpoints
                     + $"shows its state, and 'clusterctl service start {name}' starts it."),
             Order.Restarting => ServiceCommands.Restart(list, service, who),
             Order.Stopping => ServiceCommands.Stop(service, who),
-            _ => ServiceCommands.Start(list, service, order == Order.Moving ? TargetOf(service, body.Node, list) : null, who),
+            _ => ServiceCommands.Start(list, service, target, who),
         };
-        return TypedResults.Ok(await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false));
+        command = ServiceNotes.Noted(command, VerbOf(order), target);
+        ServiceDocument after = await WriteAsync(what, command, request, writer, cancellation).ConfigureAwait(false);
+        Tag(after, request.HttpContext.Response);
+        return TypedResults.Ok(after);
     }
+
+    private static string VerbOf(Order order) => order switch
+    {
+        Order.Starting => "start",
+        Order.Stopping => "stop",
+        Order.Moving => "move",
+        Order.Restarting => "restart",
+        Order.Unmanaging => "unmanage",
+        _ => "manage",
+    };
 
     /// <summary>A node on which the service has failed is taken only if it is named, or no other is left.</summary>
     private static string TargetOf(ServiceDocument service, string? named, ServiceList list)
@@ -256,11 +294,45 @@ internal static class ServiceEndpoints
     }
 
     private static async Task<ServiceDocument> WriteAsync(
-        string what, Command command, ClusterWriter writer, CancellationToken cancellation)
+        string what, Command command, HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
     {
-        await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);
+        await SubmitAsync(what, command, request, writer, cancellation).ConfigureAwait(false);
         return Find(command.ServiceWrite.Name, await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false));
     }
+
+    /// <summary>The command names the version that was checked, so the state refuses it if another write came between.</summary>
+    private static async Task SubmitAsync(
+        string what, Command command, HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
+    {
+        try
+        {
+            await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);
+        }
+        catch (ProblemException problem) when (problem.Type == ProblemTypes.Conflict)
+        {
+            ServiceList now = await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false);
+            RequireVersion(command.ServiceWrite.Name, now, request);
+            throw;
+        }
+    }
+
+    private static void RequireVersion(string name, ServiceList list, HttpRequest request)
+    {
+        ServiceDocument? present = list.Services.FirstOrDefault(each => each.Name == name);
+        if (EntityVersions.BasedOn(request, null) is { } expected && expected != (present?.Version ?? 0))
+        {
+            throw Problems.ChangedMeanwhile($"Service {name}", expected, present?.Version ?? 0, present?.Who ?? "");
+        }
+
+        if (present is null && request.Headers.IfMatch == "*")
+        {
+            throw new ProblemException(
+                ProblemKinds.ChangedMeanwhile, $"Service {name} does not exist. Nothing was done. Omit If-Match to define it.");
+        }
+    }
+
+    private static void Tag(ServiceDocument service, HttpResponse response) =>
+        response.Headers.ETag = EntityVersions.Tag(service.Version);
 
     private static ServiceDocument Find(string name, ServiceList list) =>
         list.Services.FirstOrDefault(each => each.Name == name) ?? throw new ProblemException(

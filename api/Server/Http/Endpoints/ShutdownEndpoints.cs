@@ -34,6 +34,7 @@ internal static class ShutdownEndpoints
         }
 
         const string What = "The shutdown";
+        writer.Who = who;
         writer.Deed = $"The shutdown of the cluster, requested by {who}";
         await writer.CatchUpAsync(What, cancellation).ConfigureAwait(false);
         ClusterDocument before = await cluster.ReadAsync(cancellation).ConfigureAwait(false);

@@ -13,6 +13,8 @@ internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupT
 
     public IReadOnlyCollection<SavedService> All => _services.Values;
 
+    public SavedService? Find(string name) => _services.GetValueOrDefault(name);
+
     public CommandOutcome Write(ServiceWrite write)
     {
         if (!ServiceNames.IsName(write.Name) || write.Who.Length == 0 || write.Value.Length > MaxValue)
