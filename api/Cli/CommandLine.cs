@@ -63,6 +63,7 @@ internal static class CommandLine
             new LinksCommand(common, console).Build(),
             new EventsCommand(common, console).Build(),
             new HistoryCommand(common, console).Build(),
+            new Export.ExportCommand(common, console).Build(),
             new BackupCommand(common, console).Build(),
             new RestoreCommand(common, console).Build(),
             new RecoverCommand(common, console).Build(),

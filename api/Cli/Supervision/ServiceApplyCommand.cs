@@ -1,11 +1,11 @@
 using System.CommandLine;
 using Cluster.Api.Cli.Commands;
 using Cluster.Api.Cli.Commands.Nodes;
+using Cluster.Api.Cli.Export;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Input;
 using Cluster.Api.Planning.Supervision;
 
 namespace Cluster.Api.Cli.Supervision;
@@ -49,7 +49,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         string path = result.GetRequiredValue(_file);
-        SortedDictionary<string, ServiceSpec> services = ServiceFile.Of(YamlFile.Read(path), path);
+        SortedDictionary<string, ServiceSpec> services = ServiceFile.Of(ExportFile.Read(path, ExportFile.Services), path);
         var request = new ServiceRequest { Who = CommonOptions.Who(result, _who, console), Force = result.GetValue(_force) };
         (bool isDry, bool isJson) = (result.GetValue(_dry), result.GetValue(common.Json));
         using ApiClient api = common.Connect(result, console);
@@ -63,7 +63,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
             answers = await PutAllAsync(api, services, request, "", cancellation).ConfigureAwait(false);
         }
 
-        List<string> lines = [];
+        List<string> lines = services.Count == 0 ? ["The file has no services. Nothing was changed."] : [];
         foreach ((ServiceChange change, _) in answers)
         {
             string name = change.Service.Name;

@@ -32,7 +32,7 @@ internal static class ServiceFile
         var root = new YamlMap(document, "", errors);
         (YamlMap all, string[] names) = root.FreeMap("services", errors);
         root.Close();
-        if (names.Length == 0 && !errors.Any)
+        if (root.Node("services") is not YamlMappingNode && !errors.Any)
         {
             root.Error("services", "is missing or empty; write each service's name below it, and its 'resources' below that");
         }

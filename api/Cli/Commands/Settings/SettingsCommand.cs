@@ -6,7 +6,7 @@ using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Commands.Settings;
 
-/// <summary><c>clusterctl settings show|set|history</c>.</summary>
+/// <summary><c>clusterctl settings show|set|apply|history</c>.</summary>
 internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
@@ -15,6 +15,7 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
         var command = Show("settings", "Show and change the cluster-wide settings.");
         command.Add(show);
         command.Add(Set());
+        command.Add(new SettingsApplyCommand(common, console).Build());
         command.Add(History());
         return command;
     }

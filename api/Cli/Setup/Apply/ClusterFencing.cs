@@ -23,6 +23,7 @@ internal sealed class ClusterFencing
         _deviceVersions = devices.ToDictionary(device => device.Name, device => device.Version);
         _nodeVersions = nodes.Nodes.ToDictionary(node => node.Name, node => node.Version);
         Nodes = nodes.Nodes;
+        LocalDevices = [.. list.Devices.Where(each => each.Source != FenceDeviceSource.Cluster).Select(each => each.Name)];
         Layout = new FencingLayout(
             devices.ToDictionary(device => device.Name, device => device.Device),
             topology.Levels,
@@ -33,6 +34,9 @@ internal sealed class ClusterFencing
     public FencingLayout Layout { get; }
 
     public IReadOnlyList<NodeDocument> Nodes { get; }
+
+    /// <summary>The devices in the answering node's configuration file, which are no part of the layout.</summary>
+    public IReadOnlyList<string> LocalDevices { get; }
 
     public static async Task<ClusterFencing> ReadAsync(ApiClient api, string who, CancellationToken cancellation)
     {

@@ -61,6 +61,6 @@ internal static class FencingFields
 
     public static string? Number(long? number) => number?.ToString(CultureInfo.InvariantCulture);
 
-    private static string? Time(long? milliseconds) =>
+    public static string? Time(long? milliseconds) =>
         milliseconds is not { } time ? null : time % 1000 == 0 ? $"{time / 1000}s" : $"{time}ms";
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Api.Cli.Export;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Input;
 using Cluster.Consensus;
@@ -23,7 +24,7 @@ internal sealed record FencingFile(
     private static readonly string[] s_secrets = ["password", "passwd", "community", "snmp_priv_passwd", "secret_key", "token"];
 
     /// <exception cref="ConfigurationException">It can't be read, or is wrong.</exception>
-    public static FencingFile Read(string path) => Of(YamlFile.Read(path), path);
+    public static FencingFile Read(string path) => Of(ExportFile.Read(path, ExportFile.Devices), path);
 
     /// <exception cref="ConfigurationException">It is wrong.</exception>
     public static FencingFile Of(YamlNode? document, string path)
