@@ -18,6 +18,8 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
     private readonly Option<int?> _session =
         new("--session") { Description = "Only this session. Default: all sessions of the process.", HelpName = "N" };
 
+    private readonly Option<string?> _who = CommonOptions.WhoOption();
+
     public Command Build()
     {
         var command = new Command(
@@ -25,7 +27,7 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
             "End a process's sessions with lockd. Its waiting requests are given up; its locks pass on when it releases them or "
             + "exits. Exits with 1 if no session matches.")
         {
-            _space, _node, _process, _session, new DryRunOption(),
+            _space, _node, _process, _session, _who, new DryRunOption(),
         };
         command.SetAction(RunAsync);
         return command;
@@ -34,6 +36,7 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         using ApiClient api = common.Connect(result, console);
+        api.ActAs(CommonOptions.WhoIfNamed(result, _who, console));
         string space = result.GetRequiredValue(_space);
         string path = $"/v1/locks/{Uri.EscapeDataString(space)}/sessions"
             + $"?node={Uri.EscapeDataString(result.GetRequiredValue(_node))}&process={result.GetValue(_process)}"

@@ -23,10 +23,12 @@ internal sealed class LogLevelCommand(CommonOptions common, CliConsole console)
             Unit = TimeSpan.FromMinutes(1),
             IsWhole = true,
         };
-        var command = new Command("log-level", "Show or change the answering node's log level, without a restart. Each node has its own level.") { level, minutes };
+        Option<string?> who = CommonOptions.WhoOption();
+        var command = new Command("log-level", "Show or change the answering node's log level, without a restart. Each node has its own level.") { level, minutes, who };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
+            api.ActAs(CommonOptions.WhoIfNamed(result, who, console));
             (LogLevelDocument document, string text) = result.GetValue(level) is { } word
                 ? await api.SendAsync(
                     HttpMethod.Put,

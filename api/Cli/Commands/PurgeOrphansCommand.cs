@@ -12,12 +12,13 @@ internal sealed class PurgeOrphansCommand(CommonOptions common, CliConsole conso
     private readonly Option<string?> _resource = new("--resource") { Description = "Only orphans on this resource.", HelpName = "NAME" };
     private readonly Option<string?> _node = new("--node") { Description = "Only orphans kept by this node's lockd.", HelpName = "NODE" };
     private readonly Option<int?> _process = new("--process") { Description = "Only orphans left by this process.", HelpName = "PID" };
+    private readonly Option<string?> _who = CommonOptions.WhoOption();
 
     public Command Build()
     {
         var command = new Command("purge-orphans", "Release persistent locks whose owner is gone, so that others can lock the resources.")
         {
-            _space, _resource, _node, _process, new DryRunOption(),
+            _space, _resource, _node, _process, _who, new DryRunOption(),
         };
         command.Validators.Add(result =>
         {
@@ -33,6 +34,7 @@ internal sealed class PurgeOrphansCommand(CommonOptions common, CliConsole conso
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         using ApiClient api = common.Connect(result, console);
+        api.ActAs(CommonOptions.WhoIfNamed(result, _who, console));
         (string Name, string? Value)[] chosen =
         [
             ("name", result.GetValue(_resource)),

@@ -37,6 +37,15 @@ internal sealed class ApiClient : IDisposable
         return http;
     }
 
+    /// <summary>Names the author of writes whose request has no field for that.</summary>
+    public void ActAs(string? who)
+    {
+        if (who is not null)
+        {
+            _http.DefaultRequestHeaders.Add("Cluster-Who", Uri.EscapeDataString(who));
+        }
+    }
+
     /// <summary>How long one call may take.</summary>
     public TimeSpan Deadline { get; set; } = TimeSpan.FromSeconds(15);
 

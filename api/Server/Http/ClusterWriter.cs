@@ -84,7 +84,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     /// </summary>
     public async Task RecordAsync(string action, string what, string? node)
     {
-        Deed = what;
+        Deed ??= what;
         if (IsDry)
         {
             return;
@@ -99,12 +99,12 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
             if (now.FeatureLevel >= FeatureLevels.Notes
                 && !(now.Quorum.Quorate && (await cluster.SubmitAsync(command, limit.Token).ConfigureAwait(false)).Accepted))
             {
-                Deed = $"{what} (not in the history)";
+                Deed += " (not in the history)";
             }
         }
         catch (OperationCanceledException)
         {
-            Deed = $"{what} (perhaps not in the history)";
+            Deed += " (perhaps not in the history)";
         }
     }
 

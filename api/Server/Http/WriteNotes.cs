@@ -11,8 +11,9 @@ internal static class WriteNotes
     public static ClusterEvent? Of(Command command, string what, string who, string? node) => command.KindCase switch
     {
         Kind.NodeAdd or Kind.NodeRemove or Kind.NodeConfigure or Kind.SettingsChange or Kind.ClusterAssemble
-            or Kind.DeviceConfigure or Kind.DeviceRemove or Kind.TopologyConfigure or Kind.FenceOpen or Kind.FenceConfirm
+            or Kind.DeviceConfigure or Kind.DeviceRemove or Kind.TopologyConfigure or Kind.FenceConfirm
             or Kind.FenceOverride or Kind.ServiceWrite or Kind.ServiceReport => null,
+        Kind.FenceOpen => Action("fence-request", what, command.FenceOpen.Requester, node),
         Kind.TokenIssue => Token(command.TokenIssue.Id, "issue", what, command.TokenIssue.Who),
         Kind.TokenRevoke => Token(command.TokenRevoke.Id, "revoke", what, command.TokenRevoke.Who),
         var kind => Action(JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString()), what, who, node),

@@ -57,7 +57,7 @@ public sealed partial class ClusterState
         _runningFences.Follow();
         if (outcome.Accepted && command.Notes.Count > 0)
         {
-            CommandNotes.Emit(command, _context, _services);
+            CommandNotes.Emit(command, events.Skip(firstEvent), _context, _services);
         }
 
         if (command.Request != 0)

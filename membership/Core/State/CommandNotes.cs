@@ -6,9 +6,11 @@ namespace Cluster.Membership;
 /// <summary>Turns the notes of an accepted command into events, so that a change and its record commit together.</summary>
 internal static class CommandNotes
 {
-    public static void Emit(Command command, StateContext context, ServiceTable services)
+    public static void Emit(Command command, IEnumerable<ClusterEvent> emitted, StateContext context, ServiceTable services)
     {
-        if (context.FeatureLevel < FeatureLevels.Notes)
+        // A new operation names its requester. Only a request that joins an existing one needs its note.
+        if (context.FeatureLevel < FeatureLevels.Notes
+            || (command.FenceOpen is not null && emitted.Any(each => each.FenceOpened is not null)))
         {
             return;
         }

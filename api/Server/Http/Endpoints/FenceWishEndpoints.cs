@@ -21,6 +21,7 @@ internal static class FenceWishEndpoints
             .WithDescription("Levels, devices, executors, delays, worst-case time and obstacles. Changes nothing.")
             .AnswersProblems(ProblemKinds.UnknownNode);
         routes.MapPost("/v1/nodes/{name}/unfence", UnfenceAsync)
+            .WithMetadata(WhoHeader.Metadata)
             .WithName("unfenceNode").WithTags("nodes", "fencing")
             .Takes(ApiRole.Operator)
             .WithSummary("Unfence a node, or power it on")
@@ -65,9 +66,10 @@ internal static class FenceWishEndpoints
         string key = QueryValues.IdempotencyKey(request.Headers["Idempotency-Key"]);
         UnfenceRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.UnfenceRequest, """{"reason":"why it is unfenced"}""").ConfigureAwait(false);
         string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Give the reason for unfencing the node: it is recorded in the ledger.");
+        string who = RequestBody.Requester(WhoHeader.Given(request));
         var command = new Command
         {
-            FenceOpen = new FenceOpen { Node = node.Id, Kind = FenceKind.On, Reason = reason, Requester = RequestBody.Requester(null), IdempotencyKey = key },
+            FenceOpen = new FenceOpen { Node = node.Id, Kind = FenceKind.On, Reason = reason, Requester = who, IdempotencyKey = key },
         };
         return await NodeEndpoints.OpenAsync($"Unfencing {node.Name}", command, writer, cancellation).ConfigureAwait(false);
     }

@@ -37,25 +37,28 @@ internal static class LockEndpoints
             .WithDescription("The edges of the wait-for graph over all resources of the space.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
         routes.MapDelete("/v1/locks/{space}/orphans", PurgeOrphansAsync)
+            .WithMetadata(WhoHeader.Metadata)
             .WithName("purgeLockOrphans").WithTags("locks")
             .Takes(ApiRole.Operator)
             .WithSummary("Release orphaned locks")
             .WithDescription("Releases persistent locks whose owner is gone, so that others can lock the resources. The next "
                 + "holder sees whatever the owner left half done: a value block that the owner could write becomes invalid. "
                 + "Select the locks with at least one parameter.")
-            .AnswersProblems(ProblemKinds.UnknownGroup);
+            .AnswersProblems(ProblemKinds.UnknownGroup, ProblemKinds.InvalidBody);
         routes.MapDelete("/v1/locks/{space}/sessions", EndSessionsAsync)
+            .WithMetadata(WhoHeader.Metadata)
             .WithName("endLockSessions").WithTags("locks")
             .Takes(ApiRole.Operator)
             .WithSummary("End a process's sessions with lockd")
             .WithDescription("The client is notified that its locks are lost, and its waiting requests are given up. Its locks "
                 + "pass on only when it releases them or its process has ended; lockd's --late-holder policy applies if it does neither.")
-            .AnswersProblems(ProblemKinds.UnknownGroup);
+            .AnswersProblems(ProblemKinds.UnknownGroup, ProblemKinds.InvalidBody);
     }
 
     private static async Task<Ok<LockSessionsEndedDocument>> EndSessionsAsync(
         [Description("The space's name.")] string space,
         LockInspector locks,
+        HttpRequest request,
         ClusterWriter writer,
         CancellationToken cancellation,
         [Description("The node on which the process runs. Required.")] string? node = null,
@@ -67,6 +70,7 @@ internal static class LockEndpoints
             throw Problems.InvalidParameter("Name the client by node and process; GET /v1/locks/{space}/resources lists both for each lock.");
         }
 
+        writer.Who = WhoHeader.Signed(request);
         var order = new LockQuestion
         {
             Topic = writer.IsDry ? LockTopic.CountSessions : LockTopic.EndSessions,
@@ -82,6 +86,7 @@ internal static class LockEndpoints
     private static async Task<Ok<LockPurgeDocument>> PurgeOrphansAsync(
         [Description("The space's name.")] string space,
         LockInspector locks,
+        HttpRequest request,
         ClusterWriter writer,
         CancellationToken cancellation,
         [Description("Only orphans on the resource with this name.")] string? name = null,
@@ -93,6 +98,7 @@ internal static class LockEndpoints
             throw Problems.InvalidParameter("Select the orphans to release by name, node or process.");
         }
 
+        writer.Who = WhoHeader.Signed(request);
         var order = new LockQuestion
         {
             Topic = writer.IsDry ? LockTopic.CountOrphans : LockTopic.PurgeOrphans,

@@ -18,6 +18,7 @@ internal static class LogLevelEndpoints
             .WithSummary("The answering node's log level")
             .WithDescription("Each node has its own level: send the request to the node in question.");
         routes.MapPut("/v1/log-level", ChangeAsync)
+            .WithMetadata(WhoHeader.Metadata)
             .WithName("changeLogLevel").WithTags("logs")
             .Takes(ApiRole.Operator)
             .WithSummary("Change the answering node's log level")
@@ -49,6 +50,7 @@ internal static class LogLevelEndpoints
 
         TimeSpan? period = body.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : null;
         string node = await NodeAsync(cluster, cancellation).ConfigureAwait(false);
+        writer.Who = WhoHeader.Signed(request);
         string what = $"Changing the log level to {level.ToString().ToLowerInvariant()}";
         LogLevelChoice choice = writer.IsDry
             ? new LogLevelChoice((LogLevel)level, DateTimeOffset.UtcNow + period)

@@ -237,6 +237,7 @@ internal static class NodeChangeEndpoints
         ulong life = await cluster.ReadOwnLifeAsync(cancellation).ConfigureAwait(false);
         if (life == 0)
         {
+            await writer.RecordAsync("node-leave", $"The graceful leave of {node.Name}", node.Name).ConfigureAwait(false);
             return node;
         }
 
