@@ -233,7 +233,8 @@ public sealed class FencingTests
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
         Terminal terminal = New(api);
-        Assert.Equal(0, await terminal.RunAsync("unfence", "n2", "--reason", "cable mended"));
+        Assert.Equal(0, await terminal.RunAsync("unfence", "n2", "--reason", "cable mended", "--who", "Zoë B"));
+        Assert.Equal("Zoë B", api.Cluster.Commands.Single().FenceOpen.Requester);
         Assert.Equal(Membership.Protocol.FenceKind.On, api.Cluster.Commands.Single().FenceOpen.Kind);
     }
 

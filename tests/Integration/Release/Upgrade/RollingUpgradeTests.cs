@@ -42,6 +42,7 @@ public sealed class RollingUpgradeTests
         string nodes = await release.Programs.CtlAsync([.. cluster.Nodes[0].Endpoint, "nodes"]);
         Assert.All(cluster.Nodes, node => Assert.Matches($@"\b{node.Name}\b.*\bup\b", nodes));
         await AssertSettingsWorkAsync(cluster.Nodes[0], release.Programs);
+        await AssertNewEventsAreReadAsync(cluster.Nodes[0], release.Programs);
         await ReleasedBackup.AssertWorksAsync(cluster.Nodes[0], release.Programs);
         await cluster.StopAndAuditAsync();
     }
@@ -67,6 +68,13 @@ public sealed class RollingUpgradeTests
         string settings = await ProgramSet.Current.CtlAsync([.. node.Endpoint, "--json", "settings", "show"]);
         Assert.Matches("\"toleranceMs\": ?8000", settings);
         Assert.Matches("\"leaseMs\": ?4500", settings);
+    }
+
+    private static async Task AssertNewEventsAreReadAsync(Node node, ProgramSet released)
+    {
+        await released.CtlAsync([.. node.Endpoint, "token", "issue", "--who", "grace"]);
+        Assert.Matches("token-changed.*grace", await released.CtlAsync([.. node.Endpoint, "events"]));
+        Assert.Contains("token-changed", await released.CtlAsync([.. node.Endpoint, "history"]), StringComparison.Ordinal);
     }
 
     private static async Task RollAsync(WorkingCluster cluster, ProgramSet programs)

@@ -19,6 +19,9 @@ internal sealed partial class FakeCluster
     // The state after the last command, for what tests do not arrange.
     private SavedState _saved = new();
 
+    /// <summary>The events that the state has emitted for the accepted commands.</summary>
+    public List<ClusterEvent> Caused { get; } = [];
+
     private CommandOutcome Apply(Command command)
     {
         lock (_gate)
@@ -27,6 +30,7 @@ internal sealed partial class FakeCluster
             CommandOutcome outcome = state.Try(command, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
             if (outcome.Accepted)
             {
+                Caused.AddRange(Enumerable.Range(0, state.Events.Count).Select(at => state.Events[at]));
                 Show(state);
             }
 
