@@ -5,7 +5,8 @@ namespace Cluster.Api.Cli.History;
 /// <summary>What of the history is asked for; null means all. The daemon does the filtering.</summary>
 internal sealed record HistoryFilter
 {
-    public static IReadOnlyList<string> Kinds { get; } = ["node", "fence", "group", "settings", "service", "token", "action", "history"];
+    public static IReadOnlyList<string> Kinds { get; } =
+        ["node", "fence", "group", "settings", "service", "token", "action", "history"];
 
     public string? Node { get; init; }
 

@@ -66,7 +66,9 @@ internal static class FenceWishEndpoints
         string key = QueryValues.IdempotencyKey(request.Headers["Idempotency-Key"]);
         UnfenceRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.UnfenceRequest, """{"reason":"why it is unfenced"}""").ConfigureAwait(false);
         string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Give the reason for unfencing the node: it is recorded in the ledger.");
-        string who = RequestBody.Requester(WhoHeader.Given(request));
+
+        // clusterctl sends the account's name unasked, so the reserved one must not fail the request.
+        string who = RequestBody.Requester(WhoHeader.Given(request) is { } given and not "cluster" ? given : null);
         var command = new Command
         {
             FenceOpen = new FenceOpen { Node = node.Id, Kind = FenceKind.On, Reason = reason, Requester = who, IdempotencyKey = key },
