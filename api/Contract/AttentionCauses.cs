@@ -96,6 +96,9 @@ public static class AttentionCauses
     /// <summary>A node that is in service has lost its lockd.</summary>
     public const string LockdMissing = "lockd-missing";
 
+    /// <summary>A user has reached its share of a node's connections, locks or lock spaces.</summary>
+    public const string UserShare = "user-share";
+
     /// <summary>A request waits for a lock whose process has ended.</summary>
     public const string OrphanBlocks = "orphan-blocks";
 
@@ -160,7 +163,7 @@ public static class AttentionCauses
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
-        LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing,
+        LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing, UserShare,
         ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged,
     ];
 }

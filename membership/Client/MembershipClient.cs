@@ -129,6 +129,10 @@ public sealed class MembershipClient : IMembershipClient
         _disposed.Dispose();
     }
 
+    /// <summary>For lockd: has the status show for some seconds that a user has reached its share.</summary>
+    internal void ReportShare(string finding) =>
+        _session.Post(new Protocol.ClientMessage { Report = new Protocol.Report { ReachedShare = finding } });
+
     /// <summary>For the cluster's own programs: has the daemon kill this process if it hangs while it is in no group.</summary>
     internal async Task ReportUntilDisposedAsync()
     {

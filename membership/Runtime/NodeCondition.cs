@@ -21,6 +21,9 @@ public sealed record NodeCondition
     /// <summary>A lockd has run on it, and none has for longer than a restart takes.</summary>
     public bool HasLostLockd { get; init; }
 
+    /// <summary>A clause for each user that has reached its share of lockd or of the member socket.</summary>
+    public IReadOnlyList<string> ReachedShares { get; init; } = [];
+
     /// <summary>The groups whose members have lately failed to reach a joiner on it, each with an objection.</summary>
     public IReadOnlyList<(string Group, string Objection)> RefusedLockManagers { get; init; } = [];
 

@@ -19,6 +19,7 @@ public sealed partial class NodeRuntime
         SyncDuration = _syncs.Median,
         LogTrouble = _log.Trouble?.Message,
         HasLostLockd = HasLostLockd(),
+        ReachedShares = _members.Shares.Findings(),
         RefusedLockManagers = _admission.Refusals,
         NarrowPaths = [.. (_survey?.Failing ?? []).Select(port => (port.Node.Value, port.Endpoint))],
         CertificateNotAfter = PeerCertificateNotAfter,

@@ -6,6 +6,9 @@ internal sealed class HostedOrphan(int formerProcess) : HostedLock
     /// <summary>The process whose lock it was.</summary>
     public int FormerProcess { get; } = formerProcess;
 
+    /// <summary>Called with 1 when it becomes an orphan, and with -1 when it ceases to be one.</summary>
+    public Action<int>? Charge { get; init; }
+
     public OrphanGrant Grant => new(Resource, Held!.Value.Mode, Held.Value.Token, FormerProcess);
 
     protected internal override void OnGranted(LockGrant held)

@@ -28,7 +28,7 @@ internal sealed class OrphanTable(UserLocks users, OrphanRules rules)
     /// The lock's user is gone. It becomes an orphan in the mode held, or is released. Its sub-locks are always released. What
     /// the user has written in a value block is unknown.
     /// </summary>
-    public void Abandon(HostedLock left, int formerProcess)
+    public void Abandon(HostedLock left, int formerProcess, Action<int>? charge = null)
     {
         users.ReleaseSubLocks(left, LockFlags.IvValBlk);
         if (!OutlivesUser(left))
@@ -37,7 +37,7 @@ internal sealed class OrphanTable(UserLocks users, OrphanRules rules)
             return;
         }
 
-        HostedOrphan orphan = new(formerProcess);
+        HostedOrphan orphan = new(formerProcess) { Charge = charge };
         users.TakeOver(left, orphan);
         Add(orphan);
         if (Mutants.IsOn(users.Mutations, UserLockMutations.OrphanKeepsConverting))
@@ -103,6 +103,11 @@ internal sealed class OrphanTable(UserLocks users, OrphanRules rules)
     public void End()
     {
         AtEnd = ToGrants();
+        foreach (HostedOrphan orphan in All)
+        {
+            orphan.Charge?.Invoke(-1);
+        }
+
         _orphans.Clear();
     }
 
@@ -120,6 +125,7 @@ internal sealed class OrphanTable(UserLocks users, OrphanRules rules)
         }
 
         beside.Add(orphan);
+        orphan.Charge?.Invoke(1);
         Changed?.Invoke();
     }
 
@@ -127,6 +133,7 @@ internal sealed class OrphanTable(UserLocks users, OrphanRules rules)
     {
         List<HostedOrphan> beside = _orphans[orphan.Resource];
         beside.Remove(orphan);
+        orphan.Charge?.Invoke(-1);
         if (beside.Count == 0)
         {
             _orphans.Remove(orphan.Resource);

@@ -177,12 +177,14 @@ internal sealed partial class LockSpaceHost
 
     /// <inheritdoc cref="OrphanTable.Abandon"/>
     /// <returns>True when it became an orphan.</returns>
-    public bool Abandon(HostedLock left, int formerProcess)
+    public bool Abandon(HostedLock left, int formerProcess, Action<int>? charge)
     {
         lock (Gate)
         {
             bool outlives = Users.Orphans.OutlivesUser(left);
-            Step((Users.Orphans, left, formerProcess), static (s, _) => s.Orphans.Abandon(s.left, s.formerProcess));
+            Step(
+                (Users.Orphans, left, formerProcess, charge),
+                static (s, _) => s.Orphans.Abandon(s.left, s.formerProcess, s.charge));
             ReleaseIfEnded(left);
             return outlives && !IsEnded;
         }

@@ -53,6 +53,14 @@ internal sealed class ClientOptions
         "Maximum size of the unread messages of one session; beyond it the session is ended.",
         Defaults.MaxQueuedBytes / Mib);
 
+    private readonly Option<int> _userShare = SpaceOptions.Number(
+        "--user-share",
+        "PERCENT",
+        "How much one user may take of the connections, locks and lock spaces that other users leave; 100 disables the shares.",
+        Defaults.UserSharePercent,
+        1,
+        100);
+
     private readonly Option<string?> _socketMode = new Option<string?>("--socket-mode")
     {
         Description = "The permissions of --client-socket and --grpc-socket. Default: as the umask allows.",
@@ -68,7 +76,7 @@ internal sealed class ClientOptions
     public Option[] All =>
     [
         _lateHolder, _holderTimeout, _maxLocks, _maxSessions, _maxMemory, _maxQueued, _replayWindow, _noticeTimeout, _socketMode,
-        _stopSocket,
+        _stopSocket, _userShare,
     ];
 
     public static DurationOption HolderTimeout() => new("--holder-timeout")
@@ -101,6 +109,7 @@ internal sealed class ClientOptions
         MaxLocksPerProcess = parsed.GetValue(_maxLocks),
         MaxSessionsPerProcess = parsed.GetValue(_maxSessions),
         MaxMemoryBytes = parsed.GetValue(_maxMemory) * Mib,
+        UserSharePercent = parsed.GetValue(_userShare),
         MaxQueuedBytes = parsed.GetValue(_maxQueued) * Mib,
     };
 

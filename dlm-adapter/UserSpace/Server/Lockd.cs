@@ -15,6 +15,7 @@ public sealed class Lockd : IAsyncDisposable
     private readonly LockdSettings _settings;
     private readonly MemberNetwork _network;
     private readonly ServedSpaces _spaces;
+    private readonly ShareRefusals _shares;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly OpenSessions _open = new();
@@ -34,6 +35,7 @@ public sealed class Lockd : IAsyncDisposable
         _settings = settings;
         _network = network;
         _logger = logger;
+        _shares = new ShareRefusals(finding => (membership as MembershipClient)?.ReportShare(finding), _stop.Token);
         _spaces = new ServedSpaces(
             settings,
             membership,
@@ -43,6 +45,7 @@ public sealed class Lockd : IAsyncDisposable
                 return _succession.TakeOver(await JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false));
             },
             reason => _ended.TrySetResult(reason),
+            _shares,
             logger,
             _stop.Token);
     }
@@ -102,7 +105,7 @@ public sealed class Lockd : IAsyncDisposable
             lockd._loops = lockd._spaces.RunAsync();
 
             // Before the joins, which may wait until the clients of a former lockd have released their locks through this one.
-            ClientLimits limits = new(settings, lockd.CountLocks, logger);
+            ClientLimits limits = new(settings, lockd.CountLocks, lockd._shares, logger);
             limits.Pressure.Sessions = lockd._open;
             lockd._replay = new SessionReplay(membership, settings, lockd._open, logger);
             lockd._grants = new GrantKeeper(membership, lockd._open, limits, lockd._replay, logger);
@@ -113,7 +116,7 @@ public sealed class Lockd : IAsyncDisposable
                 settings.ClientSocket, settings.SocketMode, lockd._network.Loop!, reception, settings.FarewellTimeout, logger);
             RemoteAdmission remote = new(
                 name => lockd._spaces.SettingsOf(name).RequiredEvidence, name => lockd._spaces.Find(name)?.Host);
-            lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits.Queues, logger).ConfigureAwait(false);
+            lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits, logger).ConfigureAwait(false);
             lockd._loops = Task.WhenAll(lockd._loops, lockd._succession.RunAsync(lockd._stop.Token));
             lockd._grants.Start(lockd._spaces);
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Cluster.Client;
+using Cluster.Client.Processes;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership.Protocol;
@@ -33,7 +34,7 @@ public sealed record LockdSettings
     public IReadOnlyList<string> AllowedSpaces { get; init; } = ["*"];
 
     /// <summary>How many of those may be joined at a time.</summary>
-    public int MaxSpaces { get; init; } = 64;
+    public int MaxSpaces { get; init; } = 96;
 
     /// <summary>
     /// How long one of those stays joined without a session or lock. Long, because each join and leave stops the other members
@@ -97,6 +98,9 @@ public sealed record LockdSettings
 
     /// <summary>The memory budget for all clients; <see cref="ClientLimits"/> divides it.</summary>
     public long MaxMemoryBytes { get; init; } = 4096L * 1024 * 1024;
+
+    /// <summary>How much one user may take of the connections, locks and lock spaces that the other users leave.</summary>
+    internal int UserSharePercent { get; init; } = UserShare.DefaultPercent;
 
     /// <summary>How much may wait for a client that does not read, before its session is ended.</summary>
     public long MaxQueuedBytes { get; init; } = QueueBudget.DefaultBytesEach;

@@ -11,6 +11,9 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int getgrnam_r(string name, NameEntry* entry, byte* buffer, nuint bytes, out nint found);
 
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int getpwnam_r(string name, NameEntry* entry, byte* buffer, nuint bytes, out nint found);
+
     [LibraryImport(Library)]
     public static partial int getpwuid_r(uint user, NameEntry* entry, byte* buffer, nuint bytes, out nint found);
 

@@ -24,6 +24,9 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
     /// <summary>The client's process.</summary>
     public ProcessIdentity Process => process;
 
+    /// <summary>The user of its latest connection; null before it has had one with this daemon.</summary>
+    public uint? User { get; set; }
+
     /// <summary>Signalled when the client's process has ended.</summary>
     public CancellationToken ProcessEnded => processEnded;
 

@@ -109,6 +109,15 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
+    /// <summary>How many memberships a user's processes have.</summary>
+    public int StaysOf(uint user)
+    {
+        lock (_gate)
+        {
+            return _sessions.Values.Where(known => known.Session.User == user).Sum(known => known.Session.Stays().Count);
+        }
+    }
+
     /// <summary>Whether a member of this node has neither left nor been seen to end.</summary>
     public bool Has(MemberId member)
     {

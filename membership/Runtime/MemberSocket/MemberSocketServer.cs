@@ -18,8 +18,6 @@ internal sealed class MemberSocketServer : IAsyncDisposable
 {
     private static readonly TimeSpan s_refusalPatience = TimeSpan.FromSeconds(5);
 
-    private const int MaxTasks = 1024;
-
     private readonly string _path;
     private readonly IMemberHost _host;
     private readonly ILogger _logger;
@@ -44,6 +42,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         _logger = logger;
         _listener = new SocketFile(path).Listen();
         _sessions = new MemberSessions(host, logger);
+        Shares = new MemberShares(_sessions.StaysOf);
         var resumption = new MemberResumption(host, _sessions);
         _kernel = new KernelMembers(host, resumption);
         _requests = new MemberRequests(host, _sessions, resumption, _kernel, logger);
@@ -55,6 +54,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
             .RunAsync(socket => _tasks.Own(ServeAsync(socket)), _stop.Token);
         _sweeping = SweepAsync();
     }
+
+    /// <summary>What each user may take.</summary>
+    public MemberShares Shares { get; }
 
     /// <summary>Local stays, in words.</summary>
     public IReadOnlyList<string> Members => _sessions.Describe();
@@ -118,10 +120,13 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     {
         await Task.Yield();
         using var connection = new MemberConnection(socket, _host.Events, _host.Lease);
+        PeerCredentials credentials = PeerCredentials.Of(socket);
+        string? excess = Shares.TryConnect(credentials.User);
         try
         {
-            PeerCredentials credentials = PeerCredentials.Of(socket);
-            Hello hello = await ReceiveHelloAsync(connection).ConfigureAwait(false);
+            Hello hello = excess is null
+                ? await _handshake.ReadHelloAsync(connection, _stop.Token).ConfigureAwait(false)
+                : throw new ClientRefusedException(RefusalReason.Stopping, excess);
             if (hello.Purpose == Purpose.Watch)
             {
                 await ServeWatchAsync(connection, hello).ConfigureAwait(false);
@@ -151,12 +156,14 @@ internal sealed class MemberSocketServer : IAsyncDisposable
             RuntimeLog.ClientRefused(_logger, e.Message);
             await RefuseAsync(connection, new Refused { Reason = RefusalReason.Protocol, Detail = e.Message }).ConfigureAwait(false);
         }
+        finally
+        {
+            if (excess is null)
+            {
+                Shares.Disconnect(credentials.User);
+            }
+        }
     }
-
-    private Task<Hello> ReceiveHelloAsync(MemberConnection connection) => _tasks.Count <= MaxTasks
-        ? _handshake.ReadHelloAsync(connection, _stop.Token)
-        : throw new ClientRefusedException(
-            RefusalReason.Stopping, $"this daemon is busy with {MaxTasks} connections and requests; try again");
 
     private async Task ServeWatchAsync(MemberConnection connection, Hello hello)
     {
@@ -184,6 +191,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
             throw new ClientRefusedException(RefusalReason.Protocol, refusal);
         }
 
+        session.User = credentials.User;
         before?.Abort();
         try
         {
@@ -229,6 +237,12 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 continue;
             }
 
+            if (message.Report is { ReachedShare: { Length: > 0 } finding })
+            {
+                Shares.TakeReport(finding);
+                continue;
+            }
+
             if (message.KindCase == ClientMessage.KindOneofCase.Report)
             {
                 _requests.Report(session, message.Report);
@@ -245,6 +259,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                     Detail = $"group {message.JoinGroup.Group} can't be joined: this node's daemon is stopping; "
                         + "join when it runs again",
                 }),
+                ClientMessage.KindOneofCase.JoinGroup
+                    when !message.JoinGroup.Adopts && Shares.RefusalOfJoin(client.User) is { } excess =>
+                    Task.FromResult(new RequestResult { Request = message.JoinGroup.Request, Detail = excess }),
                 ClientMessage.KindOneofCase.JoinGroup => _requests.JoinAsync(session, message.JoinGroup, _stop.Token),
                 ClientMessage.KindOneofCase.Acknowledge => _requests.AcknowledgeAsync(session, message.Acknowledge, cancellation),
                 ClientMessage.KindOneofCase.Summarize => _requests.SummarizeAsync(session, message.Summarize, cancellation),
@@ -260,13 +277,23 @@ internal sealed class MemberSocketServer : IAsyncDisposable
             };
             if (request is not null)
             {
-                _tasks.Own(AnswerAsync(connection, request));
+                _tasks.Own(AnswerAsync(connection, request, client.User, isJoin: message.JoinGroup is not null));
             }
         }
     }
 
-    private static async Task AnswerAsync(MemberConnection connection, Task<RequestResult> request) =>
-        connection.Post(new ServerMessage { Result = await request.ConfigureAwait(false) });
+    private async Task AnswerAsync(MemberConnection connection, Task<RequestResult> request, uint user, bool isJoin)
+    {
+        Shares.CountRequest(user, isJoin, 1);
+        try
+        {
+            connection.Post(new ServerMessage { Result = await request.ConfigureAwait(false) });
+        }
+        finally
+        {
+            Shares.CountRequest(user, isJoin, -1);
+        }
+    }
 
     private async Task RefuseAsync(MemberConnection connection, Refused refusal)
     {

@@ -163,10 +163,13 @@ public sealed class LockCacheTests
         await Assert.ThrowsAsync<LockLostException>(() => Take(cache, "r", LockMode.EX));
     }
 
-    [Fact]
-    public async Task Near_its_memory_limit_lockd_empties_the_caches_and_takes_no_lock_in_use()
+    [Theory]
+    [InlineData(1 << 20, 100)]
+    [InlineData(2 << 20, 50)]
+    public async Task Near_its_memory_limit_lockd_empties_the_caches_and_takes_no_lock_in_use(int bytes, int share)
     {
-        await using TrackedNode node = await TrackedNode.StartAsync(settings => settings with { MaxMemoryBytes = 1 << 20 });
+        await using TrackedNode node =
+            await TrackedNode.StartAsync(settings => settings with { MaxMemoryBytes = bytes, UserSharePercent = share });
         await using LockCache cache = new(await node.ConnectAsync(), Timeless);
         HeldLock used = await Take(cache, "used", LockMode.EX);
         await UseAsync(cache, 300);

@@ -48,6 +48,31 @@ public sealed class FirstUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_user_has_a_share_of_the_spaces_in_use()
+    {
+        await _lockds.StartAsync(settings => settings with { MaxSpaces = 2, UserSharePercent = 50, Spaces = ["named"] });
+        LockdClient first = await _lockds.ConnectAsync(0, "a");
+        Assert.Contains("share of lockd's lock spaces, which is 1", await RefusalAsync(0, "b"), StringComparison.Ordinal);
+        await _lockds.ConnectAsync(0, "named");
+        await first.DisposeAsync();
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => _lockds.ConnectAsync(0, "b")) is null, "room for b");
+        await _lockds.ConnectAsync(0, "b");
+    }
+
+    [Fact]
+    public async Task A_restricted_space_is_not_joined_for_another_user()
+    {
+        uint own = ClientAccount.Of(new global::Cluster.Client.Processes.ProcessIdentity(Environment.ProcessId, 0)).User;
+        await _lockds.StartAsync(settings => settings with
+        {
+            Overrides = [new("ours") { Access = new($"{own}") }, new("theirs") { Access = new($"{own + 1}") }],
+        });
+        await _lockds.ConnectAsync(0, "ours");
+        Assert.Contains("may not use lock space 'theirs'", await RefusalAsync(0, "theirs"), StringComparison.Ordinal);
+        Assert.Empty(_lockds.Cluster.MembersOf("theirs"));
+    }
+
+    [Fact]
     public async Task At_the_limit_a_new_space_takes_the_place_of_an_unused_one_only()
     {
         await _lockds.StartAsync(settings => settings with { MaxSpaces = 1, Spaces = ["named"] });

@@ -44,7 +44,8 @@ public sealed class LimitTests
     public async Task Memory_is_limited_orphans_count_and_can_still_be_adopted()
     {
         const int Bytes = 2 * 1024 * 1024;
-        await using TrackedNode node = await TrackedNode.StartAsync(settings => settings with { MaxMemoryBytes = Bytes });
+        await using TrackedNode node =
+            await TrackedNode.StartAsync(settings => settings with { MaxMemoryBytes = Bytes, UserSharePercent = 100 });
         LockdClient leaves = await node.ConnectAsync();
         await Task.WhenAll(Enumerable.Range(0, Bytes / 2 / ClientLimits.LockBytes)
             .Select(i => leaves.LockAsync($"r{i}", LockMode.EX, new() { Flags = LockFlags.Persistent }).AsTask()));

@@ -37,6 +37,22 @@ public sealed class SpaceOptionsTests
             jobs with { RequiredEvidence = Evidence.ObservedOff, ValueBlockSize = 64 }, LockSpaceRules.Of(settings, "jobs-db"));
     }
 
+    [Theory]
+    [InlineData("pay", 0u, 9u, null, true)]
+    [InlineData("pay", 7u, 9u, null, true)]
+    [InlineData("pay", 9u, 8u, null, true)]
+    [InlineData("pay", 8u, 7u, null, false)]
+    [InlineData("pay", 9u, 9u, "app", true)]
+    [InlineData("pay", 0u, 8u, "other", false)]
+    [InlineData("pay-open", 9u, 9u, null, true)]
+    [InlineData("jobs", 9u, 9u, null, true)]
+    public void A_space_is_restricted_by_the_last_list_that_matches(string space, uint user, uint group, string? name, bool may)
+    {
+        LockdSettings settings =
+            Read("--per-space pay*:allow=root+7+@8+cert:app --per-space pay:weight=2 --per-space pay-open:allow=*");
+        Assert.Equal(may, SpaceAccess.Allows(settings, space, new ClientAccount(user, [100, group], name)));
+    }
+
     [Fact]
     public void The_policy_for_holders_differs_by_space()
     {
@@ -57,6 +73,8 @@ public sealed class SpaceOptionsTests
     [InlineData("--per-space a", "PATTERN:KEY=VALUE")]
     [InlineData("--per-space A:weight=1", "is no pattern")]
     [InlineData("--per-space a:", "is not KEY=VALUE")]
+    [InlineData("--per-space a:allow=", "is unknown on this machine")]
+    [InlineData("--per-space a:allow=root+@no-such-group", "'@no-such-group' is unknown")]
     [InlineData("--per-space a:colour=red", "is not KEY=VALUE")]
     [InlineData("--per-space a:evidence=none", "lease-expired")]
     [InlineData("--per-space a:value-block-size=12", "multiple of 8")]

@@ -36,6 +36,16 @@ internal static class PathAdvice
                     + "lockd=none to it");
         }
 
+        foreach (string finding in condition.ReachedShares)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.UserShare,
+                self,
+                $"on {self}, {finding}",
+                "it is refused more, and other users are still served",
+                "look for a leak in that user's programs; if they need more of lockd, raise its --max-memory or --max-spaces");
+        }
+
         if (condition.NarrowPaths is { Count: > 0 } paths)
         {
             string peers = Advice.Few([.. paths.Select(path => nameOf(path.Node)).Distinct()]);

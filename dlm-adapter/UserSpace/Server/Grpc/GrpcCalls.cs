@@ -137,7 +137,7 @@ internal sealed class GrpcCalls(
         try
         {
             IClientLink link = call.Lease ?? (IClientLink)call.Link;
-            await reception.ServeAsync(link, call.Caller.Holder, call.Caller.RemoteName, stop).ConfigureAwait(false);
+            await reception.ServeAsync(link, call.Caller.Holder, call.Caller.Account, stop).ConfigureAwait(false);
         }
         catch (Exception e)
         {

@@ -26,6 +26,7 @@ internal sealed class GrpcServer : IAsyncDisposable
 
     private readonly LockdSettings _lockd;
     private readonly GrpcSettings _settings;
+    private readonly ClientLimits _limits;
     private readonly ILogger _logger;
     private readonly GrpcCertificates? _certificates;
     private readonly GrpcCalls _calls;
@@ -33,12 +34,12 @@ internal sealed class GrpcServer : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ProcessIdentity _self = ProcessIdentity.Of(Environment.ProcessId)!.Value;
 
-    private GrpcServer(LockdSettings lockd, Reception reception, RemoteAdmission admission, QueueBudget queues, ILogger logger)
+    private GrpcServer(LockdSettings lockd, Reception reception, RemoteAdmission admission, ClientLimits limits, ILogger logger)
     {
-        (_lockd, _settings, _logger) = (lockd, lockd.Grpc!, logger);
+        (_lockd, _settings, _limits, _logger) = (lockd, lockd.Grpc!, limits, logger);
         _certificates = _settings.Listen is null ? null : new GrpcCertificates(
             _settings.Tls ?? throw new ArgumentException("gRPC by TCP needs mutual TLS; name its files"), logger);
-        _calls = new GrpcCalls(reception, admission, queues, _settings.Timeout, logger, _stop.Token);
+        _calls = new GrpcCalls(reception, admission, limits.Queues, _settings.Timeout, logger, _stop.Token);
 
         // Empty: neither the environment nor a file that lies about can add a listener.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
@@ -55,7 +56,7 @@ internal sealed class GrpcServer : IAsyncDisposable
     /// <summary>Listens as <see cref="LockdSettings.Grpc"/> says; null if that names no place.</summary>
     /// <exception cref="IOException">An address, the socket or a certificate cannot be used.</exception>
     public static async Task<GrpcServer?> StartAsync(
-        LockdSettings settings, Reception reception, RemoteAdmission admission, QueueBudget queues, ILogger logger)
+        LockdSettings settings, Reception reception, RemoteAdmission admission, ClientLimits limits, ILogger logger)
     {
         if (settings.Grpc is null or { Socket: null, Listen: null })
         {
@@ -67,7 +68,7 @@ internal sealed class GrpcServer : IAsyncDisposable
             SessionListener.SocketFileAt(Path.GetFullPath(path)).Prepare();
         }
 
-        GrpcServer server = new(settings, reception, admission, queues, logger);
+        GrpcServer server = new(settings, reception, admission, limits, logger);
         try
         {
             await server._app.StartAsync().ConfigureAwait(false);
@@ -109,12 +110,12 @@ internal sealed class GrpcServer : IAsyncDisposable
     {
         options.AddServerHeader = false;
         options.Limits.MinResponseDataRate = null; // A paused client keeps its session; --max-queued bounds what waits for it.
-        options.Limits.MaxConcurrentConnections = Math.Max(1, _lockd.MaxMemoryBytes / 4 / ClientLimits.ConnectionBytes);
+        options.Limits.MaxConcurrentConnections = Math.Max(1, _limits.ConnectionShare.Total);
         options.Limits.Http2.MaxStreamsPerConnection =
             (int)Math.Min((long)_lockd.MaxSessionsPerProcess + SpareStreams, int.MaxValue / 4);
         if (_settings.Socket is { } path)
         {
-            options.ListenUnixSocket(Path.GetFullPath(path), listen => Serve(listen, IdentifyProcess));
+            options.ListenUnixSocket(Path.GetFullPath(path), listen => Serve(listen, IdentifyProcess).Use(Share));
         }
 
         if (_settings.Listen is { } address)
@@ -122,7 +123,7 @@ internal sealed class GrpcServer : IAsyncDisposable
             options.Listen(address, listen => Serve(listen, KeepAlive).UseHttps(new TlsHandshakeCallbackOptions
             {
                 OnConnection = context => ValueTask.FromResult(_certificates!.HandshakeWith(context.Connection.RemoteEndPoint)),
-            }));
+            }).Use(Share));
         }
     }
 
@@ -138,12 +139,26 @@ internal sealed class GrpcServer : IAsyncDisposable
         return listen;
     }
 
+    private ConnectionDelegate Share(ConnectionDelegate next)
+    {
+        ChannelShares shares = new(_limits, AccountOf);
+        return connection => shares.ServeAsync(connection, next);
+    }
+
+    private ClientAccount? AccountOf(ConnectionContext connection) => connection.Features.Get<ClientAccount>()
+        ?? (_certificates?.NameOf(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate) is { } name
+            ? ClientAccount.Remote(name)
+            : null);
+
     // At once, not at each call: by then the process id could be another's.
     private static void IdentifyProcess(ConnectionContext connection, Socket socket)
     {
-        if (PeerCredentials.Of(socket).Process is > 0 and int id && ProcessIdentity.Of(id) is { } process)
+        PeerCredentials peer = PeerCredentials.Of(socket);
+        ClientAccount account = ClientAccount.Of(socket, peer);
+        connection.Features.Set(account);
+        if (peer.Process is > 0 and int id && ProcessIdentity.Of(id) is { } process)
         {
-            connection.Features.Set(new GrpcCaller(process));
+            connection.Features.Set(new GrpcCaller(process, account));
         }
     }
 
@@ -159,6 +174,11 @@ internal sealed class GrpcServer : IAsyncDisposable
     // By the connection, never by the request's scheme, which the client chooses.
     private GrpcCaller CallerOf(HttpContext context)
     {
+        if (context.Features.Get<ChannelShares.Excess>() is { } excess)
+        {
+            throw GrpcStatus.Error(StatusCode.ResourceExhausted, excess.Reason);
+        }
+
         if (context.Connection.LocalIpAddress is null)
         {
             return context.Features.Get<GrpcCaller>() ?? throw GrpcStatus.Error(
@@ -168,7 +188,7 @@ internal sealed class GrpcServer : IAsyncDisposable
         }
 
         return _certificates!.NameOf(context.Connection.ClientCertificate) is { } name
-            ? new GrpcCaller(_self, name)
+            ? new GrpcCaller(_self, ClientAccount.Remote(name))
             : throw GrpcStatus.Error(StatusCode.Unauthenticated, $"the client is refused: {GrpcCertificates.Refusal}");
     }
 

@@ -1,3 +1,4 @@
+using Cluster.Client.Processes;
 using Cluster.Locks.UserSpace.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -7,7 +8,7 @@ namespace Cluster.Locks.UserSpace.Server;
 /// Asks clients to give back cached locks before a limit refuses requests. Only a request for a lock brings a limit nearer, so
 /// only such a request sets this off.
 /// </summary>
-internal sealed partial class CachePressureSource(LockdSettings settings, long maxLocks, Func<long> countLocks, ILogger logger)
+internal sealed partial class CachePressureSource(LockdSettings settings, UserShare share, Func<long> countLocks, ILogger logger)
 {
     // Time for the releases of one round to arrive.
     private const long PauseMs = 100;
@@ -29,8 +30,12 @@ internal sealed partial class CachePressureSource(LockdSettings settings, long m
 
     private static uint KeepPercent(long used, long limit) => used * 10 >= limit * 9 ? 0u : used * 4 >= limit * 3 ? 50u : 100u;
 
-    private uint KeepPercent(ClientProcess client, long allLocks) =>
-        Math.Min(KeepPercent(client.Locks, settings.MaxLocksPerProcess), KeepPercent(allLocks, maxLocks));
+    private uint KeepPercent(ClientProcess client, long allLocks)
+    {
+        int own = client.User!.Locks;
+        uint keep = Math.Min(KeepPercent(client.Locks, settings.MaxLocksPerProcess), KeepPercent(allLocks, share.Total));
+        return Math.Min(keep, KeepPercent(own, share.Of(own, allLocks)));
+    }
 
     private void Press()
     {

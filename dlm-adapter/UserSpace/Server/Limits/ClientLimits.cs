@@ -8,12 +8,13 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>
 /// Decides whether a client may have another connection, session or lock. Memory is budgeted, not measured, so a refusal does not
 /// depend on the garbage collector. Half of it is for locks, a quarter for connections and a quarter for queued messages: when
-/// one part is used up, clients can still connect, release locks and get answers.
+/// one part is used up, clients can still connect, release locks and get answers. Each user has a share of the first two.
 /// </summary>
 /// <param name="settings">The limits.</param>
 /// <param name="countLocks">The locks, waiting requests and orphans of all lock spaces.</param>
+/// <param name="shares">Refuses a user that has reached its share.</param>
 /// <param name="logger">Where to log.</param>
-internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks, ILogger logger)
+internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks, ShareRefusals shares, ILogger logger)
 {
     /// <summary>Budgeted for one lock, with its name, owner and value block.</summary>
     public const int LockBytes = 1024;
@@ -27,25 +28,42 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(ProcessIdentity, string? RemoteName), ClientProcess> _processes = [];
+    private readonly Dictionary<(uint, string? RemoteName), ClientUser> _users = [];
+    private readonly UserShare _lockShare = LockShare(settings);
     private long _connections;
     private long _logAgainAt;
 
     public QueueBudget Queues { get; } = new(settings.MaxQueuedBytes, settings.MaxMemoryBytes / 4);
 
-    public CachePressureSource Pressure { get; } = new(settings, MaxLocks(settings), countLocks, logger);
+    public CachePressureSource Pressure { get; } = new(settings, LockShare(settings), countLocks, logger);
+
+    public UserShare ConnectionShare { get; } = new(settings.MaxMemoryBytes / 4 / ConnectionBytes, settings.UserSharePercent);
+
+    public ShareRefusals Shares => shares;
+
+    /// <summary>The same object for as long as lockd runs, because a user's orphans outlast its processes.</summary>
+    public ClientUser UserOf(ClientAccount account)
+    {
+        lock (_gate)
+        {
+            (uint, string?) key = (account.User, account.RemoteName);
+            return _users.GetValueOrDefault(key) ?? (_users[key] = new ClientUser(account));
+        }
+    }
 
     /// <summary>Counts a connection until <see cref="Disconnect"/>.</summary>
     public bool TryConnect(
         ProcessIdentity identity,
-        string? remoteName,
+        ClientAccount account,
         [NotNullWhen(true)] out ClientProcess? client,
         [NotNullWhen(false)] out string? refusal)
     {
         lock (_gate)
         {
-            ClientProcess found = _processes.GetValueOrDefault((identity, remoteName)) ?? new ClientProcess(identity, remoteName);
+            ClientProcess found = Find(identity, account);
             refusal = found.Connections - SpareConnections >= settings.MaxSessionsPerProcess ? TooManySessions(found)
-                : _connections >= settings.MaxMemoryBytes / 4 / ConnectionBytes ? OutOfMemory($"{_connections} connections")
+                : _connections >= ConnectionShare.Total ? OutOfMemory($"{_connections} connections")
+                : found.User!.Connections >= ConnectionShare.Ceiling ? TooManyConnections(found.User)
                 : null;
             if (refusal is not null)
             {
@@ -63,7 +81,7 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
     {
         lock (_gate)
         {
-            return Count(_processes.GetValueOrDefault((identity, null)) ?? new ClientProcess(identity));
+            return Count(Find(identity));
         }
     }
 
@@ -72,10 +90,20 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
         lock (_gate)
         {
             _connections--;
+            client.User!.Connections--;
             if (--client.Connections == 0 && client.Sessions == 0)
             {
                 _processes.Remove((client.Identity, client.RemoteName));
             }
+        }
+    }
+
+    /// <summary>Null, or why a connection that is counted may not become a new session.</summary>
+    public string? RefusalOfNewSession(ClientUser user)
+    {
+        lock (_gate)
+        {
+            return ConnectionShare.IsReached(user.Connections - 1, _connections - 1) ? TooManyConnections(user) : null;
         }
     }
 
@@ -107,7 +135,7 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
     {
         lock (_gate)
         {
-            _processes.TryAdd((identity, null), new ClientProcess(identity));
+            _processes.TryAdd((identity, null), Find(identity));
             ClientProcess client = _processes[(identity, null)];
             if (client.Sessions++ == 0)
             {
@@ -132,14 +160,17 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
     /// <summary>Null, or why the process may not request another lock.</summary>
     /// <param name="client">The process.</param>
     /// <param name="isAdoption">Adopting an orphan takes no memory, and is how a client frees it.</param>
-    public string? RefusalOfLock(ClientProcess client, bool isAdoption)
+    /// <param name="isReplay">It is held already, and a share may have shrunk since it was granted.</param>
+    public string? RefusalOfLock(ClientProcess client, bool isAdoption, bool isReplay = false)
     {
+        long locks = countLocks();
         Pressure.OnRequest(client);
         string? refusal = client.Locks >= settings.MaxLocksPerProcess
             ? $"{client.Description} holds or waits for {client.Locks} locks, which is lockd's limit; "
                 + "release some, or raise --max-locks-per-process"
-            : !isAdoption && countLocks() is var locks && locks >= MaxLocks(settings)
-            ? OutOfMemory($"{locks} locks")
+            : isAdoption ? null
+            : locks >= _lockShare.Total ? OutOfMemory($"{locks} locks")
+            : !isReplay && _lockShare.IsReached(client.User!.Locks, locks) ? TooManyLocks(client.User)
             : null;
         if (refusal is not null && Environment.TickCount64 >= Volatile.Read(ref _logAgainAt))
         {
@@ -154,10 +185,31 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
     {
         client.Connections++;
         _connections++;
+        client.User!.Connections++;
         return _processes[(client.Identity, client.RemoteName)] = client;
     }
 
-    private static long MaxLocks(LockdSettings settings) => settings.MaxMemoryBytes / 2 / LockBytes;
+    private ClientProcess Find(ProcessIdentity identity, ClientAccount? account = null) =>
+        _processes.GetValueOrDefault((identity, account?.RemoteName))
+        ?? new ClientProcess(identity, account?.RemoteName) { User = UserOf(account ?? ClientAccount.Of(identity)) };
+
+    private static UserShare LockShare(LockdSettings settings) =>
+        new(settings.MaxMemoryBytes / 2 / LockBytes, settings.UserSharePercent);
+
+    private string TooManyLocks(ClientUser user) => shares.Refuse(
+        user,
+        "locks",
+        _lockShare.Of(user.Locks, countLocks()),
+        "--max-memory",
+        () => _lockShare.IsReached(user.Locks, countLocks()));
+
+    // Refused connections count while they last, so a user may stop a few short of its share.
+    private string TooManyConnections(ClientUser user) => shares.Refuse(
+        user,
+        "connections",
+        ConnectionShare.Of(user.Connections, _connections),
+        "--max-memory",
+        () => user.Connections * 10L >= ConnectionShare.Of(user.Connections, _connections) * 9);
 
     private static string OutOfMemory(string use) =>
         $"lockd has {use}, which is all that its memory limit allows; try again later, or raise --max-memory";

@@ -15,6 +15,9 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
 
     public string? RemoteName => remoteName;
 
+    /// <summary>Whose share it uses: the user as which it first connected. Null unless <see cref="ClientLimits"/> counts it.</summary>
+    public ClientUser? User { get; init; }
+
     /// <summary>How a refusal calls it.</summary>
     public string Description => remoteName is null ? $"process {Identity.Id}" : $"client {remoteName}";
 
@@ -44,7 +47,11 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
     public bool IsPaused() =>
         ProcessStat.TryRead($"/proc/{Identity.Id}") is { State: 'T' or 't' } || CgroupFreezer.IsFrozen($"/proc/{Identity.Id}");
 
-    public void CountLocks(int change) => Interlocked.Add(ref _locks, change);
+    public void CountLocks(int change)
+    {
+        Interlocked.Add(ref _locks, change);
+        User?.CountLocks(change);
+    }
 
     private string? ReadCommand() => BestEffort.Read(() =>
     {

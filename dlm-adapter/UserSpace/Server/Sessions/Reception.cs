@@ -33,21 +33,22 @@ internal sealed class Reception(
         StreamLink connection = new(loop.Open(socket), limits.Queues, () => StopReceiving(socket));
         await using (connection.ConfigureAwait(false))
         {
-            int id = PeerCredentials.Of(socket).Process;
+            PeerCredentials peer = PeerCredentials.Of(socket);
+            int id = peer.Process;
             string? refusal = id <= 0
                 ? "lockd cannot see the client's process (another pid namespace?) and would miss its exit; "
                     + "run lockd in the host's"
                 : ProcessIdentity.Of(id) is not { } process
                 ? "lockd cannot see the client's process in /proc; if that is mounted with hidepid, run lockd as root"
-                : await AdmitAsync(process, remoteName: null, connection, stop).ConfigureAwait(false);
+                : await AdmitAsync(process, ClientAccount.Of(socket, peer), connection, stop).ConfigureAwait(false);
             await CloseAsync(connection, id, refusal).ConfigureAwait(false);
         }
     }
 
     /// <summary>The same for a connection whose process is known. The caller disposes it.</summary>
-    public async Task ServeAsync(IClientLink connection, ProcessIdentity process, string? remoteName, CancellationToken stop)
+    public async Task ServeAsync(IClientLink connection, ProcessIdentity process, ClientAccount account, CancellationToken stop)
     {
-        string? refusal = await AdmitAsync(process, remoteName, connection, stop).ConfigureAwait(false);
+        string? refusal = await AdmitAsync(process, account, connection, stop).ConfigureAwait(false);
         await CloseAsync(connection, process.Id, refusal).ConfigureAwait(false);
     }
 
@@ -102,16 +103,16 @@ internal sealed class Reception(
 
     // As the two below: null when the client was answered, else why it is refused.
     private async Task<string?> AdmitAsync(
-        ProcessIdentity process, string? remoteName, IClientLink connection, CancellationToken stop)
+        ProcessIdentity process, ClientAccount account, IClientLink connection, CancellationToken stop)
     {
-        if (!limits.TryConnect(process, remoteName, out ClientProcess? client, out string? refusal))
+        if (!limits.TryConnect(process, account, out ClientProcess? client, out string? refusal))
         {
             return refusal;
         }
 
         try
         {
-            return await GreetAsync(client, connection, stop).ConfigureAwait(false);
+            return await GreetAsync(client, account, connection, stop).ConfigureAwait(false);
         }
         finally
         {
@@ -119,7 +120,8 @@ internal sealed class Reception(
         }
     }
 
-    private async Task<string?> GreetAsync(ClientProcess client, IClientLink connection, CancellationToken stop)
+    private async Task<string?> GreetAsync(
+        ClientProcess client, ClientAccount account, IClientLink connection, CancellationToken stop)
     {
         ClientMessage first;
         try
@@ -137,7 +139,7 @@ internal sealed class Reception(
         if (first.ReleaseHolder is not { } request)
         {
             return first.Hello is { } hello
-                ? await OpenAsync(client, hello, connection, stop).ConfigureAwait(false)
+                ? spaces.RefusalOf(account, hello.Space) ?? await OpenAsync(client, hello, connection, stop).ConfigureAwait(false)
                 : $"the first message must be Hello or ReleaseHolder, not {first.KindCase}";
         }
 
@@ -165,7 +167,13 @@ internal sealed class Reception(
             return $"the client speaks version {hello.Version}, this lockd {LockdProtocol.Version}; upgrade the older one";
         }
 
-        using SpaceUse use = await spaces.UseAsync(hello.Space, stop, isReplay: hello.Resume is not null).ConfigureAwait(false);
+        if (hello.Resume is null && limits.RefusalOfNewSession(client.User!) is { } excess)
+        {
+            return excess;
+        }
+
+        using SpaceUse use =
+            await spaces.UseAsync(hello.Space, stop, isReplay: hello.Resume is not null, client.User).ConfigureAwait(false);
         if (use.Space is not { } space)
         {
             if (!replay.TryRefuseWhileDown(client, hello, connection))

@@ -147,7 +147,7 @@ internal sealed partial class Session
     private bool LetGo(SessionLock held)
     {
         held.IsPersistent &= !_isInDoubt;
-        return Space.Abandon(held, Process.Id);
+        return Space.Abandon(held, Process.Id, held.IsPersistent ? client.User!.CountLocks : null);
     }
 
     // Owners and families belong to a session, and this lockd may have value blocks of another size.

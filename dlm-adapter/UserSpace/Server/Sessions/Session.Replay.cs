@@ -108,11 +108,12 @@ internal sealed partial class Session
             take.Range = each.Held.Range;
             bool isPersistent = ((LockFlags)take.Flags & (LockFlags.Persistent | LockFlags.Orphan)) != 0;
             (take.Mode, take.Flags) = (each.Held.Mode, (uint)(isPersistent ? LockFlags.Persistent : LockFlags.None));
-            HandleTake(take);
+            HandleTake(take, isReplay: true);
             if (!_locks.TryGetValue(take.Lock, out SessionLock? added) || added.State != HostedLockState.Requesting)
             {
                 // Nothing of a refused replay stays here: the former member's registration protects all of it.
-                string reason = limits.RefusalOfLock(client, isAdoption: false) ?? $"lock {take.Lock} is not valid";
+                string reason = limits.RefusalOfLock(client, isAdoption: false, isReplay: true)
+                    ?? $"lock {take.Lock} is not valid";
                 ReleaseUnlisted([]);
                 return reason;
             }

@@ -157,7 +157,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     }
 
     // Under the gate, with a ticket.
-    private void HandleTake(TakeLock request)
+    private void HandleTake(TakeLock request, bool isReplay = false)
     {
         LockMode mode = request.Mode.ToLockMode();
         if (!ResourceName.TryCreate(request.Resource, out ResourceName resource))
@@ -180,7 +180,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             return;
         }
 
-        if (limits.RefusalOfLock(client, isAdoption: ((LockFlags)request.Flags & LockFlags.Orphan) != 0) is { } refusal
+        if (limits.RefusalOfLock(client, isAdoption: ((LockFlags)request.Flags & LockFlags.Orphan) != 0, isReplay) is { } refusal
             && !_locks.ContainsKey(request.Lock))
         {
             Send(ToFailed(request.Lock, LockFailure.Refused, refusal));
@@ -219,7 +219,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
                 if (ForgetForRelease(request.Lock) is { } left)
                 {
                     bool isParent = left.SubLocks is not null;
-                    Space.Abandon(left, Process.Id);
+                    Space.Abandon(left, Process.Id, client.User!.CountLocks);
                     if (isParent)
                     {
                         ForgetReleased();

@@ -1,5 +1,6 @@
 using System.Collections;
 using Cluster.Client;
+using Cluster.Client.Processes;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
@@ -13,6 +14,7 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <param name="membership">The connection to the daemon.</param>
 /// <param name="join">Joins a lock space.</param>
 /// <param name="end">Called with the reason when lockd can't go on.</param>
+/// <param name="shares">Refuses a user that has reached its share.</param>
 /// <param name="logger">Where to log.</param>
 /// <param name="stop">Signalled when lockd stops: nothing is joined or left after that.</param>
 internal sealed class ServedSpaces(
@@ -20,6 +22,7 @@ internal sealed class ServedSpaces(
     IMembershipClient membership,
     Func<string, CancellationToken, Task<ServedSpace>> join,
     Action<string> end,
+    ShareRefusals shares,
     ILogger logger,
     CancellationToken stop) : IReadOnlyCollection<ServedSpace>
 {
@@ -44,6 +47,7 @@ internal sealed class ServedSpaces(
     private readonly Lock _gate = new();
     private readonly Dictionary<string, SpaceEntry> _entries = [];
     private readonly Dictionary<string, Task> _leaving = [];
+    private readonly UserShare _share = new(settings.MaxSpaces, settings.UserSharePercent);
     private readonly SpaceMarks _marks = new(settings.ClientSocket, logger);
 
     // The named lock spaces from which this lockd was expelled. They are joined again without a client.
@@ -67,6 +71,11 @@ internal sealed class ServedSpaces(
     public ServedSpace? Find(string name) => Array.Find(_joined, space => space.Host.Name == name);
 
     public LockSpaceRules SettingsOf(string name) => LockSpaceRules.Of(settings, name);
+
+    /// <summary>Null, or why a client may not use a lock space.</summary>
+    public string? RefusalOf(ClientAccount account, string name) => SpaceAccess.Allows(settings, name, account)
+        ? null
+        : $"{account.Describe()} may not use lock space '{name}'; add it to allow= in lockd's --per-space";
 
     public IEnumerator<ServedSpace> GetEnumerator() => _joined.AsEnumerable().GetEnumerator();
 
@@ -92,12 +101,22 @@ internal sealed class ServedSpaces(
     /// <param name="name">As the client sent it.</param>
     /// <param name="cancellation">Gives up waiting, which is a refusal; the join goes on.</param>
     /// <param name="isReplay">The client claims locks of a former lockd. If that was a member, no limit keeps it out.</param>
-    public async Task<SpaceUse> UseAsync(string name, CancellationToken cancellation, bool isReplay = false)
+    /// <param name="user">The client's; null if lockd itself asks.</param>
+    public async Task<SpaceUse> UseAsync(
+        string name, CancellationToken cancellation, bool isReplay = false, ClientUser? user = null)
     {
         SpaceEntry? entry;
         lock (_gate)
         {
-            if (!_entries.TryGetValue(name, out entry))
+            entry = _entries.GetValueOrDefault(name);
+            if (user is not null && !isReplay && entry is not { HasSessions: true } && !settings.Spaces.Contains(name)
+                && ReachedShare(user) is { } share && entry is not { IsUnused: false })
+            {
+                return new SpaceUse(
+                    shares.Refuse(user, "lock spaces", share, "--max-spaces", () => ReachedShare(user) is not null));
+            }
+
+            if (entry is null)
             {
                 if (RefuseToJoin(name, isReplay) is { } refused)
                 {
@@ -107,6 +126,7 @@ internal sealed class ServedSpaces(
                 entry = Add(name);
             }
 
+            entry.User = entry.HasSessions ? entry.User ?? user : user ?? entry.User;
             entry.BeginUse();
         }
 
@@ -176,6 +196,22 @@ internal sealed class ServedSpaces(
             : TryMakeRoom() ? null
             : new SpaceUse(
                 $"lock space '{name}' is not joined: {settings.MaxSpaces} others are in use at this lockd; raise --max-spaces");
+    }
+
+    // Unused lock spaces count against nobody, since they make room. Finding them takes their gates, so that comes last.
+    private long? ReachedShare(ClientUser user)
+    {
+        lock (_gate)
+        {
+            return Among(entry => entry.IsOnDemand) is null ? null : Among(entry => entry.IsOnDemand && !entry.IsUnused);
+        }
+
+        long? Among(Func<SpaceEntry, bool> counts)
+        {
+            SpaceEntry[] all = [.. _entries.Values.Where(counts)];
+            int own = all.Count(entry => entry.User == user);
+            return _share.IsReached(own, all.Length) ? _share.Of(own, all.Length) : null;
+        }
     }
 
     private bool TryMakeRoom()

@@ -27,6 +27,11 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
     /// <summary>Takes an expelled member out of its group while lockd goes on; null for any other.</summary>
     public Task? Expulsion { get; set; }
 
+    /// <summary>Whose share it counts against while it is in use: the user that came when it had no session.</summary>
+    public ClientUser? User { get; set; }
+
+    public bool HasSessions => Volatile.Read(ref _uses) != 0;
+
     public long UsedAtMs => Volatile.Read(ref _usedAtMs);
 
     public bool IsUnused => HasNoUserAnd(static host => host.IsUnused);

@@ -12,7 +12,7 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed class SpaceOptions
 {
     private const string Keys =
-        "evidence, value-block-size, deadlock-interval, weight, notice-timeout, late-holder or holder-timeout";
+        "allow, evidence, value-block-size, deadlock-interval, weight, notice-timeout, late-holder or holder-timeout";
 
     private static readonly LockdSettings Defaults = new() { ClientSocket = "", Listen = new(0, 0) };
 
@@ -50,7 +50,7 @@ internal sealed class SpaceOptions
     private readonly Option<SpaceOverride[]> _overrides = new("--per-space")
     {
         Description = $"Sets {Keys} for the lock spaces that match, as in "
-            + "'jobs-*:evidence=lease-expired,weight=0'. Repeat it for several; a later one wins.",
+            + "'jobs-*:evidence=lease-expired,weight=0' or 'pay:allow=USER+@GROUP'. Repeat it for several; a later one wins.",
         HelpName = "PATTERN:KEY=VALUE",
         CustomParser = ParseOverrides,
     };
@@ -102,6 +102,7 @@ internal sealed class SpaceOptions
 
     private static SpaceOverride Set(SpaceOverride before, string pair) => pair.Split('=', 2) switch
     {
+        ["allow", string value] => before with { Access = new SpaceAccess(value) },
         ["evidence", string value] => before with { RequiredEvidence = EvidenceOf(value) },
         ["value-block-size", string value] => before with
         {

@@ -27,4 +27,7 @@ public sealed record SpaceOverride(string Pattern)
 
     /// <summary>The timeout of <see cref="LockdSettings.Holders"/>.</summary>
     public TimeSpan? HolderTimeout { get; init; }
+
+    /// <summary>Who may use them.</summary>
+    internal SpaceAccess? Access { get; init; }
 }

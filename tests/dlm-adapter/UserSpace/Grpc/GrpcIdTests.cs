@@ -67,6 +67,20 @@ public sealed class GrpcIdTests
         await Eventually.Ends(node.RivalAsync(), "the rival's grant");
     }
 
+    [Fact]
+    public async Task A_connection_beyond_the_users_share_is_told_so_and_the_first_works_on()
+    {
+        await using GrpcNode node = await StartAsync(
+            settings => settings with { MaxMemoryBytes = 16 * Server.ClientLimits.ConnectionBytes, UserSharePercent = 25 });
+        LockService.LockServiceClient client = node.Local();
+        var (call, _) = await HoldAsync(client, "only");
+
+        Assert.Equal(StatusCode.ResourceExhausted, await CodeOfAsync(node.Local(), Request("one too many")));
+
+        await UnlockAsync(client, "only");
+        call.Dispose();
+    }
+
     // The start of the SHA-256 of "abc". A lockd of another release finds this key in its predecessor's record.
     [Sample]
     [Fact]

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using Cluster.Client.Processes;
+
+namespace Cluster.Runtime.MemberSocket;
+
+/// <summary>Keeps one user from using up the member socket, and knows which users have reached a share here or at lockd.</summary>
+/// <param name="staysOf">How many memberships a user's processes have.</param>
+internal sealed class MemberShares(Func<uint, int> staysOf)
+{
+    /// <summary>Three quarters of the number of groups at which lockd creates no more.</summary>
+    public const int MaxStays = 3072;
+
+    private const int MaxFindings = 16;
+    private const int MaxFindingLength = 200;
+    private const long ReportLastsMs = 10_000;
+
+    private static readonly UserShare s_share = new(2048, UserShare.DefaultPercent);
+
+    private readonly UserCounts<uint> _connections = new();
+    private readonly UserCounts<uint> _requests = new();
+    private readonly UserCounts<uint> _joins = new();
+    private readonly ConcurrentDictionary<string, Func<bool>> _findings = new();
+
+    /// <summary>A clause for each user that was refused and is still at its share.</summary>
+    public string[] Findings()
+    {
+        foreach (KeyValuePair<string, Func<bool>> over in _findings.Where(each => !each.Value()))
+        {
+            _findings.TryRemove(over);
+        }
+
+        return [.. _findings.Keys.Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Counts a connection until <see cref="Disconnect"/>, unless it returns a refusal.</summary>
+    public string? TryConnect(uint user)
+    {
+        (int own, int all) = _connections.Add(user, 1);
+        bool isReached = IsReached(user, (own, all));
+        if (!isReached && all < s_share.Total)
+        {
+            return null;
+        }
+
+        Disconnect(user);
+        return isReached
+            ? $"{Note(user, "connections", () => IsReached(user, _connections.Of(user)))}, which is {s_share.Of(own, all)} "
+                + "with its unanswered requests; close some"
+            : $"this daemon is busy with {all} connections; try again";
+    }
+
+    public void Disconnect(uint user) => _connections.Add(user, -1);
+
+    /// <summary>Counts a request that begins (1) or is answered (-1).</summary>
+    public void CountRequest(uint user, bool isJoin, int change)
+    {
+        _requests.Add(user, change);
+        _joins.Add(user, isJoin ? change : 0);
+    }
+
+    /// <summary>Null, or why the user may join no further group.</summary>
+    public string? RefusalOfJoin(uint user)
+    {
+        bool IsFull() => staysOf(user) + _joins.Of(user).Own >= MaxStays;
+        return IsFull() ? $"{Note(user, "group memberships", IsFull)}, which is {MaxStays}; leave some groups" : null;
+    }
+
+    /// <summary>Takes a lock server's finding, which ends up on an operator's terminal.</summary>
+    public void TakeReport(string finding)
+    {
+        long until = Environment.TickCount64 + ReportLastsMs;
+        Keep(
+            string.Concat(finding.Take(MaxFindingLength).Select(each => char.IsBetween(each, ' ', '~') ? each : '?')),
+            () => Environment.TickCount64 < until);
+    }
+
+    // Requests count only against their own user, because nothing refuses them.
+    private bool IsReached(uint user, (int Own, int All) connections)
+    {
+        int requests = _requests.Of(user).Own;
+        return s_share.IsReached(connections.Own + requests, connections.All + requests);
+    }
+
+    private string Note(uint user, string what, Func<bool> lasts)
+    {
+        string finding = $"{UserShare.Describe(user)} has reached its share of the member socket's {what}";
+        Keep(finding, lasts);
+        return finding;
+    }
+
+    private void Keep(string finding, Func<bool> lasts)
+    {
+        if (_findings.ContainsKey(finding) || Findings().Length < MaxFindings)
+        {
+            _findings[finding] = lasts;
+        }
+    }
+}
