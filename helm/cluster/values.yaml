@@ -100,6 +100,7 @@ storage:
   accessMode: ReadWriteOncePod  # or ReadWriteOnce, if the driver lacks that mode
 
 # Containers beside the daemon that use its locks and groups. They find its socket for members in /run/cluster by mounting the volume `run` there.
+# One that runs lockd gets a liveness probe that ends a hung lockd, unless it has the key `livenessProbe`.
 sidecars: []
 extraVolumes: []
 # How long a pod may take to stop: what these containers take, and then 15 s for the daemon's graceful leave.

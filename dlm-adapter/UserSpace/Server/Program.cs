@@ -110,6 +110,7 @@ internal static class Program
             Description = "For containers: wait for clusterd without a time limit, and wait out a drain instead of exiting.",
         };
         root.Options.Add(stay);
+        root.Options.Add(HangProbe.Build());
         GrpcOptions grpc = new();
         grpc.AddTo(root);
         root.SetAction(async (parsed, cancellation) =>

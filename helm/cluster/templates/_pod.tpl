@@ -101,6 +101,9 @@ spec:
     {{- if not (hasKey (default dict .securityContext) "runAsUser") }}
     {{- $own = merge $own (dict "securityContext" (dict "runAsUser" 10002)) }}
     {{- end }}
+    {{- if not (hasKey . "livenessProbe") }}
+    {{- $own = merge $own (include "cluster.lockdProbe" . | fromYaml) }}
+    {{- end }}
     {{- toYaml (list $own) | nindent 4 }}
     {{- end }}
   volumes:

@@ -29,6 +29,24 @@ readinessProbe:
   failureThreshold: {{ default 2 $ready.failureThreshold }}
 {{- end -}}
 
+{{/*
+Called with a sidecar; empty unless that runs lockd. The probe itself kills a lockd that the daemon has found hung. The kubelet
+is not to act on failures, because a probe also fails on a starved machine, or with the lockd of an older image.
+*/}}
+{{- define "cluster.lockdProbe" -}}
+{{- $line := concat (default list .command) (default list .args) | join " " -}}
+{{- $program := regexFind "(^|\\s)(/\\S*/)?lockd\\s+(\\\\\\s+)?--" $line | trim | regexFind "^\\S+" -}}
+{{- $folder := "" -}}
+{{- range .volumeMounts }}{{ if and (eq .name "run") (not .subPath) }}{{ $folder = .mountPath }}{{ end }}{{ end -}}
+{{- if and $folder (or (eq .name "lockd") (contains "--client-socket" $line)) -}}
+livenessProbe:
+  exec: { command: {{ list (default "lockd" $program) "--end-hung" (clean (print $folder "/members.sock")) | toJson }} }
+  periodSeconds: 5
+  timeoutSeconds: 30
+  failureThreshold: 2147483647
+{{- end -}}
+{{- end -}}
+
 {{/* Where the others ask whether the machine of a silent daemon runs, so that a failed probe does not power it off. */}}
 {{- define "cluster.kubeletVariables" -}}
 - { name: HOST_IP, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Cluster.Client;
+using Cluster.Client.Processes;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Runtime.MemberSocket;
@@ -86,6 +87,14 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisp
         }
     }
 
+    private void End(MemberId member, ProcessIdentity process, bool asksFirst)
+    {
+        if (!ender.End(member, process, "was hung", asksFirst) && !asksFirst)
+        {
+            ender.Mark(member, process);
+        }
+    }
+
     private void JudgeClients()
     {
         foreach ((MemberSession session, Lapse lapse) in _clients)
@@ -97,7 +106,7 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisp
             else if (HasLease && session.Stays().Count == 0 && ++lapse.Rounds > ClientQuietRounds
                 && !ProcessFacts.IsBusy(session.Process) && ++lapse.IdleSeconds >= HungMember.OwnProgramSeconds)
             {
-                ender.End(MemberId.None, session.Process, "was hung", asksFirst: false);
+                End(MemberId.None, session.Process, asksFirst: false);
             }
         }
     }
@@ -113,7 +122,7 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisp
         lapse.IdleSeconds += ProcessFacts.IsBusy(hung.Process) ? 0 : 1;
         if (hung.IsDue(lapse.Seconds, lapse.IdleSeconds) && _members.TryGetValue(member, out Lapse? latest) && latest == lapse)
         {
-            ender.End(member, hung.Process, "was hung", hung.IsAskedFirst);
+            End(member, hung.Process, hung.IsAskedFirst);
         }
 
         HungMember? Find(ClusterNode node, MonotonicTime now)

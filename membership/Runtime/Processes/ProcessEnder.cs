@@ -8,7 +8,7 @@ namespace Cluster.Runtime.Processes;
 /// Ends processes that are at fault (L8), and keeps the reasons for the history. A signal is no evidence: what a process held
 /// passes on only once its exit is seen (S3).
 /// </summary>
-internal sealed partial class ProcessEnder(ILogger logger)
+internal sealed partial class ProcessEnder(ILogger logger, HungMarks? marks = null)
 {
     /// <summary>From SIGTERM to SIGKILL.</summary>
     public const int GraceSeconds = 5;
@@ -16,10 +16,14 @@ internal sealed partial class ProcessEnder(ILogger logger)
     /// <summary>Long enough to free the memory of a large process.</summary>
     private const int FailedSeconds = 60;
 
+    /// <summary>A mark that is not renewed for so long is withdrawn: its process reports again.</summary>
+    private const int MarkSeconds = 2;
+
     private const int MaxNamed = 8;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<ProcessIdentity, int> _seconds = [];
+    private readonly Dictionary<ProcessIdentity, int> _marked = [];
     private readonly HashSet<ProcessIdentity> _refused = [];
     private readonly List<(MemberId Member, ProcessIdentity Process, string Text)> _notes = [];
 
@@ -61,12 +65,37 @@ internal sealed partial class ProcessEnder(ILogger logger)
         }
     }
 
+    /// <summary>Leaves the end of a hung lockd to its liveness probe. Call it each second while the hang lasts.</summary>
+    public void Mark(MemberId member, ProcessIdentity process)
+    {
+        lock (_gate)
+        {
+            if (_marked.TryAdd(process, 0) && member != MemberId.None)
+            {
+                _notes.Add((member, process, $"clusterd found process {process.Id} ({ProcessFacts.NameOf(process)}) hung"));
+            }
+
+            _marked[process] = 0;
+            marks?.Set(process);
+        }
+    }
+
     /// <summary>The machine has run for another second.</summary>
     public void Tick()
     {
         lock (_gate)
         {
             _refused.RemoveWhere(process => process.HasEnded());
+            foreach (ProcessIdentity marked in _marked.Keys.ToArray())
+            {
+                if (++_marked[marked] >= MarkSeconds)
+                {
+                    _marked.Remove(marked);
+                    marks?.Clear(marked);
+                    _notes.RemoveAll(note => note.Process == marked && !marked.HasEnded());
+                }
+            }
+
             foreach (ProcessIdentity process in _seconds.Keys.ToArray())
             {
                 if (process.HasEnded())

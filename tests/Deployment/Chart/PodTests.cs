@@ -38,6 +38,20 @@ public sealed class PodTests
     }
 
     [Theory]
+    [InlineData("direct", "lockd --end-hung /run/cluster/members.sock")]
+    [InlineData("shell", "/opt/lockd --end-hung /mnt/members.sock")]
+    [InlineData("lockd", "own-probe")]
+    [InlineData("app", "")]
+    public async Task A_lockd_beside_the_daemon_gets_a_probe_and_keeps_its_own_user(string name, string probe)
+    {
+        (JsonNode pod, _) = await FirstPodAsync("lockd-sidecars.yaml");
+        JsonNode sidecar = pod.Containers().Single(one => one.Text("name") == name);
+
+        Assert.Equal(probe, string.Join(' ', sidecar.Items("livenessProbe", "exec", "command").Select(word => word.ToString())));
+        Assert.Equal("10002", sidecar.Text("securityContext", "runAsUser"));
+    }
+
+    [Theory]
     [InlineData("defaults.yaml", "[::]:7200")]
     [InlineData("plain-links.yaml", "0.0.0.0:7200")]
     public async Task The_daemon_is_reached_whichever_addresses_its_pod_has(string values, string listen)

@@ -112,6 +112,23 @@ public sealed class ProcessEnderTests : IDisposable
     }
 
     [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_probe_kills_a_marked_process_only_while_the_mark_is_renewed(int seconds, bool isKilled)
+    {
+        using TemporaryFolder folder = new();
+        HungMarks marks = new(folder["members.sock"]);
+        ProcessEnder ender = new(NullLogger.Instance, marks);
+        ender.Mark(s_member, Identity);
+        for (int second = 0; second < seconds; second++)
+        {
+            ender.Tick();
+        }
+
+        Assert.Equal((isKilled, isKilled), (marks.KillMarked().Count == 1, ender.TakeNote(s_member).Length > 0));
+    }
+
+    [Theory]
     [InlineData(2, LateHolder.Wait, 0u, true)]
     [InlineData(3, LateHolder.Wait, 0u, false)]
     [InlineData(0, LateHolder.Wait, 0u, false)]
