@@ -137,13 +137,14 @@ public class BenchTests
         string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
 
         ProcessResult result = await ProcessRunner.RunAsync(
-            program, ["locks", "--only", "lockd", "--quick", "--json", folder["report.json"]], s_limit);
+            program, ["locks", "--only", "lockd,command", "--quick", "--json", folder["report.json"]], s_limit);
 
         Assert.True(result.ExitCode == 0, result.Output + result.Error);
         using JsonDocument report = JsonDocument.Parse(await File.ReadAllTextAsync(folder["report.json"]));
         JsonElement[] rows = [.. report.RootElement.GetProperty("lockd").EnumerateArray()];
         Assert.Equal(6, rows.Count(row => row.GetProperty("kind").GetString() == "Lockd"));
         Assert.Equal("LockdNewNames", rows[0].GetProperty("kind").GetString());
+        Assert.Equal("clusterctl lock", report.RootElement.GetProperty("command")[0].GetProperty("program").GetString());
     }
 
     [Fact]

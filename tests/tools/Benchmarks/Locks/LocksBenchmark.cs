@@ -59,6 +59,14 @@ internal static class LocksBenchmark
             Console.Write(string.Concat(report.Lockd.Select(row => row.ToText())));
         }
 
+        if (options.Has("command"))
+        {
+            report.Method.Add(CommandPart.Method);
+            report.Command = await CommandPart.RunAsync(options, folder);
+            report.Verdicts.AddRange(CommandPart.Judge(report.Command));
+            Console.Write(string.Concat(report.Command.Select(CommandPart.Text)));
+        }
+
         if (options.Has("local"))
         {
             report.Local = await LocalPart.RunAsync(options);

@@ -33,6 +33,8 @@ internal sealed class LocksReport
 
     public IReadOnlyList<Servers.ServerRow>? Lockd { get; set; }
 
+    public IReadOnlyList<CommandRow>? Command { get; set; }
+
     public DeathsReport? Deaths { get; set; }
 
     public List<Verdict> Verdicts { get; } = [];
