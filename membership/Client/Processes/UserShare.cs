@@ -11,7 +11,7 @@ internal readonly record struct UserShare(long Total, int Percent)
 {
     public const int DefaultPercent = 75;
 
-    /// <summary>A bound above every share, for connections that may only have come to replay, to release or to be refused.</summary>
+    /// <summary>A bound above every share, for connections that may only want to replay, to release or to be refused.</summary>
     public long Ceiling => Total - (Total * (100 - Percent) / 200);
 
     /// <summary>How a message calls a user. The name service is not asked, because it may block.</summary>

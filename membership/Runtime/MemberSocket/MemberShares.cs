@@ -3,7 +3,7 @@ using Cluster.Client.Processes;
 
 namespace Cluster.Runtime.MemberSocket;
 
-/// <summary>Keeps one user from using up the member socket, and knows which users have reached a share here or at lockd.</summary>
+/// <summary>Keeps one user from using up the member socket, and knows who has reached a share here or at lockd.</summary>
 /// <param name="staysOf">How many memberships a user's processes have.</param>
 internal sealed class MemberShares(Func<uint, int> staysOf)
 {

@@ -17,6 +17,7 @@ namespace Cluster.Runtime.MemberSocket;
 internal sealed class MemberSocketServer : IAsyncDisposable
 {
     private static readonly TimeSpan s_refusalPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_excessPatience = TimeSpan.FromMilliseconds(100);
 
     private readonly string _path;
     private readonly IMemberHost _host;
@@ -124,9 +125,16 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         string? excess = Shares.TryConnect(credentials.User);
         try
         {
-            Hello hello = excess is null
-                ? await _handshake.ReadHelloAsync(connection, _stop.Token).ConfigureAwait(false)
-                : throw new ClientRefusedException(RefusalReason.Stopping, excess);
+            if (excess is not null)
+            {
+                // A client whose Hello meets a closed socket would not read the reason.
+                using var briefly = new CancellationTokenSource(s_excessPatience);
+                Task greeting = _handshake.ReadHelloAsync(connection, briefly.Token);
+                await greeting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw new ClientRefusedException(RefusalReason.Stopping, excess);
+            }
+
+            Hello hello = await _handshake.ReadHelloAsync(connection, _stop.Token).ConfigureAwait(false);
             if (hello.Purpose == Purpose.Watch)
             {
                 await ServeWatchAsync(connection, hello).ConfigureAwait(false);

@@ -43,6 +43,7 @@ public sealed class SpaceOptionsTests
     [InlineData("pay", 9u, 8u, null, true)]
     [InlineData("pay", 8u, 7u, null, false)]
     [InlineData("pay", 9u, 9u, "app", true)]
+    [InlineData("pay", 9u, 9u, "my-app", false)]
     [InlineData("pay", 0u, 8u, "other", false)]
     [InlineData("pay-open", 9u, 9u, null, true)]
     [InlineData("jobs", 9u, 9u, null, true)]
@@ -50,7 +51,8 @@ public sealed class SpaceOptionsTests
     {
         LockdSettings settings =
             Read("--per-space pay*:allow=root+7+@8+cert:app --per-space pay:weight=2 --per-space pay-open:allow=*");
-        Assert.Equal(may, SpaceAccess.Allows(settings, space, new ClientAccount(user, [100, group], name)));
+        string? uri = name is null ? null : new global::Cluster.Transport.Security.UserName("prod", "lock", name).ToString();
+        Assert.Equal(may, SpaceAccess.Allows(settings, space, new ClientAccount(user, [100, group], uri)));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
 
     public string? RemoteName => remoteName;
 
-    /// <summary>Whose share it uses: the user as which it first connected. Null unless <see cref="ClientLimits"/> counts it.</summary>
+    /// <summary>The user as which it first connected. Null unless <see cref="ClientLimits"/> counts it.</summary>
     public ClientUser? User { get; init; }
 
     /// <summary>How a refusal calls it.</summary>

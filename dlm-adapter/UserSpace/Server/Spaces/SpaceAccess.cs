@@ -11,7 +11,7 @@ internal sealed class SpaceAccess
 
     private readonly Predicate<ClientAccount>[] _rules;
 
-    /// <summary>Reads the value of <c>allow=</c>. Names are looked up now, so that no client waits for the name service.</summary>
+    /// <summary>Reads the value of <c>allow=</c>. Names are looked up now, so that no client waits for that.</summary>
     /// <exception cref="FormatException">A user or group is unknown.</exception>
     public SpaceAccess(string list) => _rules = [.. list.Split('+').Select(RuleOf)];
 
@@ -30,7 +30,8 @@ internal sealed class SpaceAccess
 
         if (word.StartsWith(RemotePrefix, StringComparison.Ordinal))
         {
-            return account => account.RemoteName == word[RemotePrefix.Length..];
+            string end = $"/{GrpcCertificates.Role}/{word[RemotePrefix.Length..]}"; // of the URI in its certificate
+            return account => account.RemoteName?.EndsWith(end, StringComparison.Ordinal) == true;
         }
 
         bool isGroup = word.StartsWith('@');

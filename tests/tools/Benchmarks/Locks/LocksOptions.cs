@@ -18,7 +18,7 @@ internal sealed record LocksOptions
           --deaths N       deaths there, one a second (default 60)
           --seed N         of the random numbers there
           --mutant         there too: give away what a dead member held without waiting for the proof that it is stopped; violations must be found
-          --only PART,...  only these parts: local, cached, remote, memory, table, ranges, recovery, others, lockd, command, deaths
+          --only PART,...  only these: local, cached, remote, memory, table, ranges, recovery, others, lockd, command, deaths
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
         """;
