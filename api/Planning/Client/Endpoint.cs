@@ -52,6 +52,6 @@ internal sealed record Endpoint(string Text, Uri BaseAddress, string? SocketPath
             };
         }
 
-        return handler;
+        return BaseAddress.AbsolutePath.TrimEnd('/') is { Length: > 0 } prefix ? new PathPrefixHandler(prefix, handler) : handler;
     }
 }

@@ -13,8 +13,8 @@ public sealed partial class PageFilesTests
         await using ApiFixture api = await ApiFixture.StartAsync(anonymous: null);
         string page = await api.Client.GetStringAsync("/");
         string[] named = [.. Address().Matches(page).Select(found => found.Groups[1].Value)];
-        Assert.Contains("/page/script/main.js", named);
-        Assert.All(named, each => Assert.StartsWith("/page/", each, StringComparison.Ordinal));
+        Assert.Contains("page/script/main.js", named);
+        Assert.All(named, each => Assert.StartsWith("page/", each, StringComparison.Ordinal));
         foreach (string each in named)
         {
             using HttpResponseMessage file = await api.Client.GetAsync(each);
@@ -76,6 +76,6 @@ public sealed partial class PageFilesTests
         Assert.Equal(HttpStatusCode.OK, changed.StatusCode);
     }
 
-    [GeneratedRegex("(?:src|href)=\"(/[^\"]*)\"")]
+    [GeneratedRegex("(?:src|href)=\"([^#\"][^\"]*)\"")]
     private static partial Regex Address();
 }

@@ -48,7 +48,8 @@ export function newKey() {
 
 async function send(path, options) {
   try {
-    return await fetch(path, { ...options, cache: 'no-store', credentials: 'same-origin', redirect: 'error' });
+    // Relative to the page, which a reverse proxy may serve below a prefix.
+    return await fetch(`.${path}`, { ...options, cache: 'no-store', credentials: 'same-origin', redirect: 'error' });
   } catch (error) {
     throw noAnswer(error);
   }
