@@ -153,6 +153,9 @@ public static class AttentionCauses
     /// <summary>The answering node can't prepare or delete log files.</summary>
     public const string LogDisk = "log-disk";
 
+    /// <summary>The file system of a node's data folder is full.</summary>
+    public const string DiskFull = "disk-full";
+
     /// <summary>The answering node's watchdog is not petted, or is not safe from other programs.</summary>
     public const string Watchdog = "watchdog";
 
@@ -165,5 +168,6 @@ public static class AttentionCauses
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing, UserShare,
         ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged,
+        DiskFull,
     ];
 }

@@ -18,6 +18,9 @@ public sealed record NodeCondition
     /// <summary>Why the log can't prepare its next file or delete old ones; null if it can.</summary>
     public string? LogTrouble { get; init; }
 
+    /// <summary>The file system of its data folder has next to no room left.</summary>
+    public bool IsDiskFull { get; init; }
+
     /// <summary>A lockd has run on it, and none has for longer than a restart takes.</summary>
     public bool HasLostLockd { get; init; }
 

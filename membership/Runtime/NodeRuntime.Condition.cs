@@ -18,6 +18,7 @@ public sealed partial class NodeRuntime
         ClockRate = _clockRate.Measure(),
         SyncDuration = _syncs.Median,
         LogTrouble = _log.Trouble?.Message,
+        IsDiskFull = _metrics.IsDiskFull,
         HasLostLockd = HasLostLockd(),
         ReachedShares = _members.Shares.Findings(),
         RefusedLockManagers = _admission.Refusals,

@@ -29,6 +29,7 @@ internal static class Judgements
         WarningCauses.LateRenewals => "lease",
         AttentionCauses.ClockRate or WarningCauses.Paused or WarningCauses.NoRealtime => "clock",
         WarningCauses.MemoryNotLocked => "clock",
+        AttentionCauses.DiskFull => "disk",
         AttentionCauses.SlowDisk or AttentionCauses.LogDisk or WarningCauses.DiskSpace or WarningCauses.SlowWrites => "disk",
         AttentionCauses.CertificateExpired or WarningCauses.PeerCertificate or WarningCauses.ApiCertificate
             or WarningCauses.PlainLinks => "certificates",

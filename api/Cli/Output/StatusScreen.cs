@@ -2,6 +2,7 @@ using System.Globalization;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
 using Spectre.Console;
+using ServiceNames = Cluster.Membership.ServiceNames;
 
 namespace Cluster.Api.Cli.Output;
 
@@ -44,7 +45,7 @@ internal static class StatusScreen
 
     private static void Summary(IAnsiConsole console, ClusterDocument cluster)
     {
-        GroupDocument[] groups = [.. ListKinds.Groups.WorstFirst(cluster.Groups.Where(group => group.State != GroupState.Empty))];
+        GroupDocument[] groups = [.. ListKinds.Groups.WorstFirst(ShownGroups(cluster))];
         NodeDocument[] up = [.. cluster.Nodes.Where(node => node is { State: NodeState.Up, Arbiter: false })];
         IReadOnlyList<FenceOperationDocument> open = cluster.OpenFenceOperations;
         Counts("nodes", cluster.Nodes.Count, ListKinds.Nodes.Tally(cluster.Nodes));
@@ -102,6 +103,18 @@ internal static class StatusScreen
         console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it; engine {cluster.Engine.Traits().Word}");
         console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{QuorumScreen.Line(cluster.Quorum)}; epoch {cluster.Epoch}"));
         HealthScreen.WriteAge(console, cluster.Quorum);
+        string[] down =
+        [
+            .. from item in cluster.Attention
+               where item is { Severity: AttentionSeverity.Serious, Stale: false }
+               where item.Cause is AttentionCauses.ServiceFailed or AttentionCauses.ServiceWaiting
+               select item.Subject,
+        ];
+        if (down.Length > 0)
+        {
+            console.MarkupLine($"[red]services that are down or waiting: {Screen.Text(LargeCluster.Few(down))}[/]");
+        }
+
         if (UpgradeProgress.Pending(cluster) is { } upgrade)
         {
             console.WriteLine(UpgradeText.Of(upgrade));
@@ -179,7 +192,7 @@ internal static class StatusScreen
             Supervision.ServiceCommand.WriteTable(console, services);
         }
 
-        GroupDocument[] groups = [.. cluster.Groups.Where(group => group.State != GroupState.Empty)];
+        GroupDocument[] groups = [.. ShownGroups(cluster)];
         if (groups.Length == 0)
         {
             return;
@@ -188,6 +201,11 @@ internal static class StatusScreen
         console.WriteLine();
         GroupsScreen.WriteTable(console, groups, isBrief);
     }
+
+    /// <summary>The groups that services use internally are shown only when they are a problem themselves.</summary>
+    private static IEnumerable<GroupDocument> ShownGroups(ClusterDocument cluster) => cluster.Groups
+        .Where(group => group.State != GroupState.Empty)
+        .Where(group => !ServiceNames.IsOwnGroup(group.Name) || cluster.Attention.Any(item => item.Subject == group.Name));
 
     private static void Attention(IAnsiConsole console, IReadOnlyList<AttentionDocument> items)
     {

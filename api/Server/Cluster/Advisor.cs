@@ -15,13 +15,15 @@ internal static class Advisor
     public static ClusterDocument Judge(ClusterDocument known, LocalFacts facts)
     {
         ClusterDocument view = PresentView.Of(known, facts);
+        ILookup<AttentionSeverity, AttentionDocument> services = ServiceAdvice.Of(view).ToLookup(item => item.Severity);
         IEnumerable<AttentionDocument> replicated =
         [
+            .. services[AttentionSeverity.Serious],
             .. NodeAdvice.Of(view),
             .. ReleaseAdvice.Of(view, facts.Kubernetes),
             .. CutAdvice.Of(view),
+            .. services[AttentionSeverity.Warning],
             .. GroupAdvice.Of(view),
-            .. ServiceAdvice.Of(view),
         ];
         IEnumerable<AttentionDocument> all =
         [

@@ -9,10 +9,14 @@ internal sealed partial class RuntimeMetrics
     private const double SlowSyncSeconds = 0.1;
     private const double LateRenewalMargin = 0.25;
 
+    private readonly FreeSpaceWatch _disk = new();
+
     // Each is written by one thread at a time.
     private long _syncs;
     private long _slowSyncs;
     private long _lateRenewals;
+
+    public bool IsDiskFull => _disk.IsFull;
 
     public MachineReadings ReadMachine(NodeRuntime runtime) => new()
     {
@@ -41,6 +45,8 @@ internal sealed partial class RuntimeMetrics
 
     private void ObserveMachine(NodeRuntime runtime)
     {
+        _ = _disk.RunAsync(() => DiskBytes(runtime.DataFolder));
+
         // Asked at each scrape by path: what is mounted there may change.
         var data = new DriveInfo(Path.GetFullPath(runtime.DataFolder));
         _meter.CreateObservableGauge(

@@ -112,7 +112,11 @@ internal sealed partial class RuntimeMetrics : IDisposable
     private void Counter(string name, Func<long> read, string? unit, string description) =>
         _meter.CreateObservableCounter(name, read, unit, description);
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose()
+    {
+        _disk.Dispose();
+        _meter.Dispose();
+    }
 
     private void Gauge(string name, Func<long> read, string description) =>
         _meter.CreateObservableGauge(name, read, null, description);

@@ -24,6 +24,11 @@ public sealed class BadStateTests(Browser browser)
             Assert.True(headline.Length <= 60, $"{state}: {headline}");
             int times = shown.ToUpperInvariant().Split(row.Text.ToUpperInvariant()).Length - 1;
             Assert.True(times == 1, $"{state}: '{row.Text}' is there {times} times:\n{shown}");
+            if (row.Cause == AttentionCauses.FencingFailed)
+            {
+                Assert.DoesNotContain("Fencing ready", shown, StringComparison.OrdinalIgnoreCase);
+            }
+
             if (row.Quorum != 0)
             {
                 Assert.Contains("Last known state", shown, StringComparison.Ordinal);

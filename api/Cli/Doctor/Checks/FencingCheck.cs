@@ -20,6 +20,15 @@ internal static class FencingCheck
         NodeDocument[] open = [.. examination.Cluster.Nodes.Where(node => node is { State: NodeState.Up, Arbiter: false, Stale: false } && !judged.Contains(node.Name))];
         string[] without = [.. open.Where(HasNoDevice).Select(node => node.Name)];
         IEnumerable<Finding> found = open.Where(node => !HasNoDevice(node)).Select(node => Of(node, examination.Reports)).OfType<Finding>();
+
+        // The check of the cluster has the details, but this one must not pass meanwhile.
+        IReadOnlyList<AttentionDocument> items = examination.Cluster.Attention;
+        if (items.FirstOrDefault(item => item.Cause == AttentionCauses.FencingFailed) is { } failed
+            && !items.Any(item => Judgements.CheckOf(item.Cause) == "fencing"))
+        {
+            found = found.Append(new Finding(Severity.Warning, $"fencing of {failed.Subject} fails", "run: clusterctl status"));
+        }
+
         return without.Length == 0 ? found : found.Prepend(new Finding(
             Severity.Warning,
             $"no fence device for {string.Join(", ", without)}",

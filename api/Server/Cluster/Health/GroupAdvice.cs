@@ -11,11 +11,15 @@ internal static class GroupAdvice
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => view.Groups
         .Where(group => group.Kind != ServiceNames.HolderKind || !ServiceNames.IsOwnGroup(group.Name))
         .Where(group => group.Stall is not null || group.State is GroupState.Stopped or GroupState.Starting)
-        .Where(group => group.Stall is not null || !WaitsOnlyForSuspects(group))
+        .Where(group => group.Stall is not null || !(WaitsOnlyForSuspects(group) || IsInternalAndAwaitsFencing(group)))
         .Select(group => group.Stall is { } stall ? StallAdvice.Of(group, stall) : Waiting(group, view.IsLarge()));
 
     public static IEnumerable<GroupDocument> WithMemberOn(NodeDocument node, ClusterDocument view) =>
         ClusterIndex.Of(view).GroupsOn(node.Name);
+
+    // The failed node and its services have items of their own, and the other services do not wait for this group.
+    private static bool IsInternalAndAwaitsFencing(GroupDocument group) =>
+        ServiceNames.IsOwnGroup(group.Name) && group.Waits?.Any(wait => wait.Kind == GroupWaitKinds.Fencing) == true;
 
     // The suspect node's own item names such a group. The other members can't finish their recovery without it.
     private static bool WaitsOnlyForSuspects(GroupDocument group) =>

@@ -9,7 +9,7 @@ internal static class PathAdvice
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view, LocalFacts facts) =>
         Own(view.AnsweredBy, facts.Condition, id => NameOf(view, id))
             .Concat(facts.PeerFindings)
-            .Where(item => StillMatters(item, view))
+            .Where(item => item.Cause == AttentionCauses.DiskFull || StillMatters(item, view))
             .Concat(facts.FlappingLinks.GroupBy(link => link.One, link => NameOf(view, link.Other))
                 .Select(others => Flapping(NameOf(view, others.Key), Advice.Few([.. others]))));
 
@@ -44,6 +44,16 @@ internal static class PathAdvice
                 $"on {self}, {finding}",
                 "it is refused more, and other users are still served",
                 "look for a leak in that user's programs; if they need more of lockd, raise its --max-memory or --max-spaces");
+        }
+
+        if (condition.IsDiskFull)
+        {
+            yield return Advice.Serious(
+                AttentionCauses.DiskFull,
+                self,
+                $"the disk of {self} is full",
+                "once its log can't grow, clusterd exits and the node is fenced",
+                "free space on the disk of its data folder, but delete nothing in that folder");
         }
 
         if (condition.NarrowPaths is { Count: > 0 } paths)

@@ -10,6 +10,8 @@ internal static class ReadinessAdvice
     /// <summary>Why nothing is known of any node's readiness on a node without quorum.</summary>
     private const string WithoutQuorum = "this node has no quorum, so what it knows of the probes may be outdated";
 
+    private const string Failing = "an attempt to fence it has failed";
+
     private const string Alone = "no other member is up to carry it out";
 
     /// <summary>Adds the cause to a readiness that is not good, and replaces a stale one with unknown.</summary>
@@ -34,6 +36,12 @@ internal static class ReadinessAdvice
             { Stale: true } => Unknown(AttentionCauses.NoQuorum, WithoutQuorum),
             _ when view.Quorum.Stall is { CommitsStopped: true } =>
                 Unknown(AttentionCauses.CommitsStopped, "commits have stopped, so no probe is recorded and no node is fenced"),
+            { State: NodeState.Down, Readiness: FenceReadiness.Ready } when HasFailedAttempt() => node with
+            {
+                Readiness = FenceReadiness.NotReady,
+                ReadinessCause = AttentionCauses.FenceNotReady,
+                ReadinessBecause = Failing,
+            },
             { Readiness: FenceReadiness.Ready or FenceReadiness.Degraded, FailoverObstacle: { } why } => Obstructed(node, why),
             { Readiness: FenceReadiness.Ready } => node,
             { Readiness: FenceReadiness.Degraded } => node with { ReadinessCause = AttentionCauses.FenceDegraded },
@@ -54,6 +62,10 @@ internal static class ReadinessAdvice
             _ => Unknown(AttentionCauses.FenceNotProbed, "no other member has reported a probe of its fence devices"),
         };
 
+        // A device may answer its probes, and still refuse to switch the power.
+        bool HasFailedAttempt() => view.OpenFenceOperations.Any(
+            open => open.Node == node.Name && open.Attempts.Any(attempt => attempt.State == FenceAttemptState.Failed));
+
         IEnumerable<NodeDocument> Peers() => view.Nodes.Where(peer => peer.State == NodeState.Up && peer.Id != node.Id);
 
         NodeDocument Unknown(string? cause, string because) =>
@@ -71,6 +83,7 @@ internal static class ReadinessAdvice
             {
                 { ReadinessCause: AttentionCauses.NoQuorum or AttentionCauses.CommitsStopped } node =>
                     each with { Readiness = FenceReadiness.Unknown, Because = node.ReadinessBecause, Stale = true },
+                { ReadinessBecause: Failing } => each with { Readiness = FenceReadiness.NotReady, Because = Failing },
                 { } node when node.Name == judged.AnsweredBy && each.Paths.Count == 0
                     && (fromPeers is not null || node.ReadinessBecause == Alone) =>
                     each with { Readiness = node.Readiness, Because = node.ReadinessBecause, Paths = fromPeers?.Paths ?? [] },

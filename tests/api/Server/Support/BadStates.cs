@@ -68,7 +68,7 @@ internal static class BadStates
         ["left off"] = new(RebootLoop, "n3 is left off", Third(node =>
             node with { State = NodeState.Fenced, RebootLoop = true, LeftOff = true })),
         ["node down"] = new(NodeDown, "n3 is down", Third(node => node with { State = NodeState.Down })),
-        ["fencing fails"] = new(FencingFailed, "the BMC refused the password", FailFencing),
+        ["fencing fails"] = new(FencingFailed, "the BMC refused the password", FailFencing, Readiness: 4),
         ["voter left"] = new(VoterLeft, "its vote is missing", Third(node => node with { State = NodeState.Left })),
         ["never joined"] = new(NeverJoined, "n3 has never joined", Third(node => node with { State = NodeState.Absent })),
         ["member silent"] = new(NotHeard, "n1 does not hear n3", cluster => cluster.Peers[3] = FakeCluster.Link(3, s_silent)),
@@ -91,6 +91,7 @@ internal static class BadStates
         ["leaking user"] = new(UserShare, "user 4101", Own(new() { ReachedShares = ["user 4101 has reached its share"] })),
         ["refused joiner"] = new(CutOff, "no route", Own(new() { RefusedLockManagers = [("jobs", "no route")] })),
         ["wrong MTU"] = new(LinkMtu, "do not reach n2", Own(new() { NarrowPaths = [(2, "10.0.0.2:7300")] })),
+        ["full disk, idle log"] = new(DiskFull, "disk of n1 is full", Own(new() { IsDiskFull = true })),
         ["full disk"] = new(LogDisk, "No space left on device", Own(new() { LogTrouble = "No space left on device" })),
         ["watchdog not petted"] = new(Watchdog, "not petted (poisoned)", cluster => cluster.Watchdog = new WatchdogDocument
         {

@@ -26,16 +26,21 @@ function leaderFact({ quorum, answeredBy, engine }) {
     `${answeredBy} ${held ? 'holds its lease' : 'has no lease: it grants nothing'}; engine ${engine}`);
 }
 
-function fencingFact({ nodes, openFenceOperations, quorum }) {
-  const asked = nodes.filter(node => node.state === 'up' && !node.arbiter);
+function fencingFact({ nodes, openFenceOperations, quorum, attention }) {
+  const asked = nodes.filter(node => ['up', 'down'].includes(node.state) && !node.arbiter);
   const lacking = asked.filter(node => ['warn', 'bad'].includes(fencingOf(node).tone)).map(node => node.name);
   const ready = asked.filter(node => fencingOf(node).tone === 'good').length;
   const unproven = asked.length - lacking.length - ready;
   if (quorum.stale) return fact('fencing', '#/fencing', 'Fencing ready', 'Unknown', 'the probes may be outdated');
+  const stuck = (word, cause) => {
+    const names = attention.filter(item => item.cause === cause).map(item => item.subject);
+    return names.length > 0 && fact('fencing', '#/fencing', 'Fencing', status({ word, tone: 'bad' }), `see ${few(names)}`);
+  };
   const note = openFenceOperations.length > 0 ? `${many(openFenceOperations.length, 'operation')} open`
     : lacking.length > 0 ? `see ${few(lacking)}`
     : unproven > 0 ? `${many(unproven, 'node')} not known to be ready` : 'every node could be fenced';
-  return fact('fencing', '#/fencing', 'Fencing ready', `${count(ready)} of ${count(asked.length)}`, note);
+  return stuck('Failing', 'fencing-failed') || stuck('Held', 'fencing-held')
+    || fact('fencing', '#/fencing', 'Fencing ready', `${count(ready)} of ${count(asked.length)}`, note);
 }
 
 function locksFact({ groups, quorum }) {
