@@ -95,7 +95,7 @@ add_files() {
   done
   packaging/docs.sh "$docs"
   packaging/protos.sh "$tree/usr/share/clusterd/proto"
-  cp helm/cluster/files/{alerts.yaml,dashboard.json} "$docs/examples/"
+  cp helm/cluster/files/{alerts.yaml,alertmanager.yaml,dashboard.json} "$docs/examples/"
   cp api/Server/clusterd.example.yaml "$docs/examples/clusterd.yaml"
 }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -18,6 +19,7 @@ internal sealed partial class AlertStack : IAsyncDisposable
     private readonly List<Process> _processes = [];
     private readonly ConcurrentQueue<string> _log = [];
     private readonly ConcurrentQueue<Page> _pages = [];
+    private readonly ConcurrentQueue<string> _notifications = [];
     private readonly HttpListener _webhook = new();
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(10) };
     private readonly Uri _prometheus;
@@ -25,7 +27,7 @@ internal sealed partial class AlertStack : IAsyncDisposable
     private readonly int _nodes;
     private readonly Task _answering;
 
-    private AlertStack(int[] apiPorts)
+    private AlertStack(int[] apiPorts, bool hasShippedRoutes)
     {
         IReadOnlyList<int> ports = FreePorts.Take(3);
         (int prometheus, int alertmanager, int webhook) = (ports[0], ports[1], ports[2]);
@@ -38,7 +40,7 @@ internal sealed partial class AlertStack : IAsyncDisposable
 
         // As shipped, but for the patience.
         string rules = File.ReadAllText(Path.Combine(RepositoryLayout.Root, "helm/cluster/files/alerts.yaml"));
-        File.WriteAllText(_folder["alerts.yaml"], For().Replace(rules, "for: 1s"));
+        File.WriteAllText(_folder["alerts.yaml"], hasShippedRoutes ? Faster(rules) : For().Replace(rules, "for: 1s"));
         File.WriteAllText(_folder["prometheus.yaml"], $$"""
             global: { scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s }
             rule_files: [alerts.yaml]
@@ -48,7 +50,7 @@ internal sealed partial class AlertStack : IAsyncDisposable
                 honor_labels: true
                 static_configs: [{ targets: [{{string.Join(", ", apiPorts.Select(port => $"\"127.0.0.1:{port}\""))}}] }]
             """);
-        File.WriteAllText(_folder["alertmanager.yaml"], $$"""
+        File.WriteAllText(_folder["alertmanager.yaml"], hasShippedRoutes ? ShippedRoutes(webhook) : $$"""
             route: { receiver: on-call, group_by: [alertname], group_wait: 0s, group_interval: 1s, repeat_interval: 1h }
             receivers: [{ name: on-call, webhook_configs: [{ url: "http://127.0.0.1:{{webhook}}/", send_resolved: true }] }]
             """);
@@ -70,8 +72,16 @@ internal sealed partial class AlertStack : IAsyncDisposable
 
     public static string Missing => Programs.Missing(s_programs);
 
+    /// <summary>Each call of the webhook, as its alerts' names, subjects and causes, unless it tells of a busy machine.</summary>
+    public IReadOnlyCollection<string> Notifications => _notifications;
+
     /// <summary>Starts all of it; the daemons' APIs are at these ports.</summary>
-    public static AlertStack Start(IEnumerable<int> apiPorts) => new([.. apiPorts]);
+    public static AlertStack Start(IEnumerable<int> apiPorts) => new([.. apiPorts], hasShippedRoutes: false);
+
+    /// <summary>With the shipped routes and inhibit rules, and all waits <see cref="Scaled"/>, which keeps their order.</summary>
+    public static AlertStack StartWithShippedRoutes(IEnumerable<int> apiPorts) => new([.. apiPorts], hasShippedRoutes: true);
+
+    public static TimeSpan Scaled(TimeSpan shipped) => shipped / 4;
 
     /// <summary>Whether Alertmanager is ready, and Prometheus has heard from every node that it is part of a majority.</summary>
     public async Task<bool> SeesAllAsync()
@@ -115,6 +125,21 @@ internal sealed partial class AlertStack : IAsyncDisposable
         _folder.Dispose();
     }
 
+    private static string ShippedRoutes(int webhook) =>
+        Faster(File.ReadAllText(Path.Combine(RepositoryLayout.Root, "helm/cluster/files/alertmanager.yaml"))).Replace(
+            "- name: on-call",
+            $$"""- { name: on-call, webhook_configs: [{ url: "http://127.0.0.1:{{webhook}}/", send_resolved: false }] }""",
+            StringComparison.Ordinal);
+
+    private static string Faster(string yaml) => Waits().Replace(yaml, wait =>
+    {
+        int seconds = int.Parse(wait.Groups["count"].Value, CultureInfo.InvariantCulture) * (wait.Value.EndsWith('m') ? 60 : 1);
+        return $"{(long)Scaled(TimeSpan.FromSeconds(seconds)).TotalMilliseconds}ms";
+    });
+
+    private static string Brief(Page page) =>
+        $"{page.Labels["alertname"]} {page.Labels.GetValueOrDefault("subject")} {page.Labels.GetValueOrDefault("cause")}".Trim();
+
     private void Run(string program, params string[] arguments)
     {
         Process process = Process.Start(new ProcessStartInfo(Programs.Find(program)!, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
@@ -138,6 +163,12 @@ internal sealed partial class AlertStack : IAsyncDisposable
                     _pages.Enqueue(page);
                 }
 
+                string notification = string.Join(", ", told.Alerts.Select(Brief));
+                if (!BusyMachine().IsMatch(notification))
+                {
+                    _notifications.Enqueue(notification);
+                }
+
                 call.Response.Close();
             }
             catch (Exception error) when (error is HttpListenerException or ObjectDisposedException)
@@ -152,4 +183,10 @@ internal sealed partial class AlertStack : IAsyncDisposable
 
     [GeneratedRegex(@"\bfor: \d+[smh]$", RegexOptions.Multiline)]
     private static partial Regex For();
+
+    [GeneratedRegex(@"(?<=\b(for|group_wait|group_interval): )(?<count>\d+)[sm]$", RegexOptions.Multiline)]
+    private static partial Regex Waits();
+
+    [GeneratedRegex("NodeStalls|LeaseMargin|DiskSlow|DiskFilling|slow-disk")]
+    private static partial Regex BusyMachine();
 }

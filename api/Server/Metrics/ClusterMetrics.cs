@@ -22,6 +22,7 @@ internal sealed class ClusterMetrics
 
     private readonly ICluster _cluster;
     private volatile ClusterDocument? _document;
+    private volatile IReadOnlyList<FenceOperationDocument> _ledger = [];
 
     public ClusterMetrics(ICluster cluster, Meter meter)
     {
@@ -29,6 +30,16 @@ internal sealed class ClusterMetrics
         StallMetrics.Observe(meter, () => _document);
         ToleranceMetrics.Observe(meter, () => _document);
         ServiceMetrics.Observe(meter, () => _document);
+        meter.CreateObservableGauge(
+            "cluster.attention",
+            () => Of(AttentionMetrics.Items),
+            null,
+            "Always 1: an item of this node's status; its kind is cause, effect or planned");
+        meter.CreateObservableGauge(
+            "cluster.fence.automatic",
+            () => Of(now => AttentionMetrics.Fences(now, _ledger, DateTime.UtcNow)),
+            null,
+            "Always 1: a fence that no operator asked for, for 15 minutes and while the node stays fenced");
         meter.CreateObservableGauge(
             "cluster.group.waits", () => Of(Waits), null, "1 for what a group waits for: quorum, all-nodes, fencing, ack, end-of-process, an-operator; 0 otherwise");
         meter.CreateObservableGauge("cluster.group.members", () => Of(now => now.Groups.Select(group => new Measurement<int>(group.Members.Count, Group(group)))), null, "Members of a group");
@@ -88,7 +99,9 @@ internal sealed class ClusterMetrics
         limit.CancelAfter(Patience);
         try
         {
-            _document = await _cluster.ReadAsync(limit.Token).ConfigureAwait(false);
+            ClusterDocument view = await _cluster.ReadAsync(limit.Token).ConfigureAwait(false);
+            _ledger = await _cluster.ReadOperationsAsync(AttentionMetrics.Query(view), limit.Token).ConfigureAwait(false);
+            _document = view;
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {

@@ -43,6 +43,12 @@ internal sealed class LearnerScope
             return value != 0 && HasRoom(instrument);
         }
 
+        // The voters report the rest, but a link to one of them may fail for this node alone.
+        if (Find(labels, "subject") is { } subject)
+        {
+            return subject == _self || subject == "quorum" || _voters.Contains(subject);
+        }
+
         return (Find(labels, "node") is not { } node || node == _self)
             && (Find(labels, "peer") is not { } peer || _voters.Contains(peer))
             && (Find(labels, "group") is not { } group || _groups.Contains(group));

@@ -59,7 +59,7 @@ groups:
           max by (job, namespace, node, cause) (cluster_node_stalled) == 1
           unless on (job, namespace) max by (job, namespace) (cluster_commit_stalled) == 1
         for: 1m
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.node }}", severity: warning }
         annotations:
           summary: "The log does not advance on {{ $labels.node }}: {{ $labels.cause }}"
           description: "{{ $labels.node }} keeps its lease, but its disk or its link to the leader is stalled. Its lock managers can't join, leave or recover, and one more failure may stop commits. Run 'clusterctl status'."
@@ -75,7 +75,7 @@ groups:
 
       - alert: ClusterNearMiss
         expr: max by (job, namespace, node, cause) (cluster_near_miss_recent_ratio) >= 0.5
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.node }}", severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} was nearly declared down: {{ $labels.cause }}"
           description: >-
@@ -92,7 +92,7 @@ groups:
               cluster_node_suspect_groups == 0
               and on (job, namespace, instance, node) cluster_node_flags{flag="maintenance"} == 1))
         for: 1m
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.node }}", severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} stays suspect"
           description: >-
@@ -104,7 +104,7 @@ groups:
         expr: |
           max by (job, namespace, node) (
             cluster_node_flags{flag="reboot-loop"} and on (job, namespace, instance) cluster_quorate == 1) == 1
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.node }}", severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} is in a reboot loop"
           description: >-
@@ -117,7 +117,7 @@ groups:
           max by (job, namespace, node) (
             cluster_node_flags{flag="release-pending"} and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 2m
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.node }}", severity: warning }
         annotations:
           summary: "The release of {{ $labels.node }} in Kubernetes is stuck"
           description: >-
@@ -131,7 +131,7 @@ groups:
           unless on (job, namespace, node)
             max by (job, namespace, node) (cluster_node_flags{flag=~"maintenance|reboot-loop"}) == 1
         for: 2m
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.node }}", severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} is down"
           description: "{{ $labels.node }} failed and has not come back. The cluster survives fewer further failures without it: 'clusterctl quorum simulate'. See 'clusterctl nodes show {{ $labels.node }}', fix the machine and start it."
@@ -144,7 +144,7 @@ groups:
           and on (job, namespace, node) max by (job, namespace, node) (cluster_node_flags{flag="voting"}) == 1
           unless on (job, namespace, node) max by (job, namespace, node) (cluster_node_flags{flag="maintenance"}) == 1
         for: 15m
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.node }}", severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} is a voter and is not running"
           description: "{{ $labels.node }} has left gracefully or never joined, and its vote is missing. The cluster survives fewer failures without it. Start clusterd there before another node is stopped."
@@ -165,7 +165,7 @@ groups:
           )
           and on (job, namespace, node) max by (job, namespace, node) (cluster_node_state{state="up"}) == 1
         for: 5m
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.node }}", severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} could not be fenced"
           description: "{{ $labels.node }} has no working fence device. If it fails now, its locks stay blocked until an operator confirms that it is off. Run 'clusterctl readiness {{ $labels.node }}' and fix the device that it names."
@@ -173,7 +173,7 @@ groups:
 
       - alert: ClusterFenceDeviceWrong
         expr: max by (job, namespace, node, device) (cluster_fence_path_wrong) == 1
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.node }}", severity: critical }
         annotations:
           summary: "Fence device {{ $labels.device }} does not control {{ $labels.node }}"
           description: "The device reported the running node as off, or belongs to another machine. It gives no evidence for {{ $labels.node }}. Run 'clusterctl readiness {{ $labels.node }}' and correct the device's address or plug."
@@ -182,7 +182,7 @@ groups:
       - alert: ClusterFencingFailing
         expr: max by (job, namespace, node) (cluster_fence_open_failures and on (job, namespace, instance) cluster_quorate == 1) >= 2
         for: 30s
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.node }}", severity: critical }
         annotations:
           summary: "Fencing of {{ $labels.node }} fails"
           description: "{{ $value }} attempts to fence {{ $labels.node }} have failed. What it held stays locked. Run 'clusterctl status': it shows which device fails and what to do."
@@ -226,7 +226,7 @@ groups:
             cluster_group_waits{group!~"services?:.*"}
             and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 1m
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.group }}", severity: critical }
         annotations:
           summary: "Lock space {{ $labels.group }} waits for {{ $labels.for }}"
           description: "Locks of {{ $labels.group }} that depend on members that are gone are not granted. Run 'clusterctl groups {{ $labels.group }}': it shows what it waits for."
@@ -235,7 +235,7 @@ groups:
       - alert: ClusterNodeCutOff
         expr: max by (job, namespace, node) (cluster_node_cut_off and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 30s
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.node }}", severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} is cut off from other lock managers"
           description: "{{ $labels.node }} is up, but gets no locks. Run 'clusterctl status': it names the connections that fail."
@@ -244,7 +244,7 @@ groups:
       - alert: ClusterLockSpaceStalled
         expr: max by (job, namespace, group, cause) (cluster_group_stalled and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 30s
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.group }}", severity: critical }
         annotations:
           summary: "Lock space {{ $labels.group }} is stalled: {{ $labels.cause }}"
           description: "A hung member, a cut link or a client process keeps {{ $labels.group }} from granting locks. Run 'clusterctl groups {{ $labels.group }}': it names the process and what to do."
@@ -256,7 +256,7 @@ groups:
           max by (job, namespace, group) (cluster_lock_granting == bool 0 and on (job, namespace, instance) cluster_quorate == 1) == 1
           unless on (job, namespace, group) ((cluster_group_waits == 1 or cluster_group_stalled == 1) and on (job, namespace, instance) cluster_quorate == 1)
         for: 1m
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.group }}", severity: critical }
         annotations:
           summary: "Lock space {{ $labels.group }} does not finish its recovery"
           description: "Its group is ready, but a lock manager grants nothing, so whatever uses it stands still. Run 'clusterctl locks {{ $labels.group }}': it shows what each node waits for."
@@ -264,7 +264,7 @@ groups:
 
       - alert: ClusterLockDeadlocks
         expr: sum by (job, namespace, group) (increase(cluster_lock_deadlocks_total[10m])) > 5
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.group }}", severity: warning }
         annotations:
           summary: "Programs deadlock in lock space {{ $labels.group }}"
           description: "{{ $value | humanize }} requests were refused within ten minutes, because their programs waited for each other. They may retry, but work is lost. They take the same locks in different orders: 'clusterctl locks {{ $labels.group }} --waits'."
@@ -273,7 +273,7 @@ groups:
       - alert: ClusterGenerationsRunningOut
         # Fencing tokens have 22 bits for the generation. At three quarters there is time left: a third of what it took to get here.
         expr: max by (job, namespace, group) (cluster_group_generation and on (job, namespace, instance) cluster_quorate == 1) > 3145727
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.group }}", severity: warning }
         annotations:
           summary: "Lock space {{ $labels.group }} runs out of generations"
           description: "{{ $labels.group }} is at generation {{ $value | humanize }}. After 4,194,303 it grants no lock any more. Find out which program joins and leaves it all the time, and move its users to a lock space of another name in time."
@@ -288,7 +288,7 @@ groups:
             cluster_service_enabled == 1 and on (job, namespace, instance) cluster_quorate == 1
             unless on (job, namespace, instance, name) cluster_service_state{state=~"running|blocked"} == 1)
         for: 2m
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.name }}", severity: critical }
         annotations:
           summary: "Service {{ $labels.name }} does not run"
           description: >-
@@ -301,7 +301,7 @@ groups:
           max by (job, namespace, name) (
             cluster_service_state{state="blocked"} and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 30s
-        labels: { severity: critical }
+        labels: { subject: "{{ $labels.name }}", severity: critical }
         annotations:
           summary: "Service {{ $labels.name }} can't be stopped"
           description: >-
@@ -315,7 +315,7 @@ groups:
           max by (job, namespace, name, node) (
             cluster_service_supervised and on (job, namespace, instance) cluster_quorate == 1) == 0
         for: 2m
-        labels: { severity: warning }
+        labels: { subject: "{{ $labels.name }}", severity: warning }
         annotations:
           summary: "Service {{ $labels.name }} has no supervisor on {{ $labels.node }}"
           description: >-
@@ -425,3 +425,53 @@ groups:
           summary: The archive of {{ $labels.job }} is not the one that the cluster remembers
           description: The history in PostgreSQL was modified, or the database is a new one or an old backup. Archiving continues. Run 'clusterctl history verify'.
           runbook_url: docs/alerts.md#clusterarchivebroken
+
+  # These rules name no cause, so every item of the status raises one. alertmanager.yaml removes the duplicates.
+  - name: cluster-status
+    rules:
+      - alert: ClusterNodeFenced
+        # The range bridges an election, so that one fence does not fire twice.
+        expr: |
+          max by (job, namespace, node, operation) (
+            max_over_time(cluster_fence_automatic[2m]) and on (job, namespace, instance) max_over_time(cluster_quorate[2m]) == 1)
+        labels: { subject: "{{ $labels.node }}", severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} was fenced"
+          description: The cluster fenced it automatically. Run 'clusterctl fence history {{ $labels.node }}' for the reason.
+          runbook_url: docs/alerts.md#clusternodefenced
+
+      - alert: ClusterWorkStopped
+        expr: max by (job, namespace, cause, subject) (cluster_attention{kind="cause",level="serious"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.subject }} has a serious problem: {{ $labels.cause }}"
+          description: Work has stopped, or is about to. Run 'clusterctl status --cause {{ $labels.cause }}'.
+          runbook_url: docs/alerts.md#clusterworkstopped
+
+      - alert: ClusterNeedsAttention
+        expr: max by (job, namespace, cause, subject) (cluster_attention{kind="cause",level="warning"})
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.subject }} needs attention: {{ $labels.cause }}"
+          description: The next failure may stop work. Run 'clusterctl status --cause {{ $labels.cause }}'.
+          runbook_url: docs/alerts.md#clusterneedsattention
+
+      - alert: ClusterSideEffect
+        expr: max by (job, namespace, cause, subject) (cluster_attention{kind="effect"})
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.subject }} is affected by another problem: {{ $labels.cause }}"
+          description: Another alert names the cause. Run 'clusterctl status --cause {{ $labels.cause }}'.
+          runbook_url: docs/alerts.md#clustersideeffect
+
+      - alert: ClusterPlannedWorkOverdue
+        expr: max by (job, namespace, cause, subject) (cluster_attention{kind="planned"})
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.subject }} has been under planned work for a day: {{ $labels.cause }}"
+          description: The work may have been forgotten. Run 'clusterctl status --cause {{ $labels.cause }}'.
+          runbook_url: docs/alerts.md#clusterplannedworkoverdue

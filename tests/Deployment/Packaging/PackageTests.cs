@@ -20,6 +20,7 @@ public sealed class PackageTests(BuiltPackages packages)
         Assert.Contains("lockd:", await File.ReadAllTextAsync(root["etc/passwd"], TestContext.Current.CancellationToken), StringComparison.Ordinal);
         await CheckUnitsAsync(root);
         Assert.True(File.Exists(root["usr/share/doc/clusterd/examples/alerts.yaml"]));
+        Assert.True(File.Exists(root["usr/share/doc/clusterd/examples/alertmanager.yaml"]));
         Assert.True(File.Exists(root["usr/share/doc/clusterd/THIRD-PARTY-NOTICES"]));
 
         string configuration = await ConfigureAsync(root);

@@ -637,3 +637,71 @@ tests:
       - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 6m, exp_samples: [] }
       - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 8m, exp_samples: [{ labels: '{alertname="ClusterServiceUnsupervised",name="web"}', value: 1 }] }
       - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [] }
+  - name: a fence that one scrape has seen
+    interval: 1m
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",instance="n1"}', values: '1x60' }
+      - series: 'cluster_fence_automatic{node="n3",operation="7",job="cluster",instance="n1"}'
+        values: '_ _ 1 stale'
+    promql_expr_test:
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: []
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: [{ labels: '{alertname="ClusterNodeFenced",subject="n3"}', value: 1 }]
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 6m
+        exp_samples: []
+  - name: a serious item of any cause
+    interval: 1m
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",instance="n1"}', values: '1x9' }
+      - series: 'cluster_attention{cause="new",subject="n3",kind="cause",level="serious",job="cluster",instance="n1"}'
+        values: '1x9'
+    promql_expr_test:
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 30s
+        exp_samples: []
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: [{ labels: '{alertname="ClusterWorkStopped",subject="n3"}', value: 1 }]
+  - name: a warning of any cause
+    interval: 1m
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",instance="n1"}', values: '1x9' }
+      - series: 'cluster_attention{cause="new",subject="n3",kind="cause",level="warning",job="cluster",instance="n1"}'
+        values: '1x9'
+    promql_expr_test:
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: []
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: [{ labels: '{alertname="ClusterNeedsAttention",subject="n3"}', value: 1 }]
+  - name: an effect
+    interval: 1m
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",instance="n1"}', values: '1x9' }
+      - series: 'cluster_attention{cause="new",subject="n3",kind="effect",level="serious",job="cluster",instance="n1"}'
+        values: '1x9'
+    promql_expr_test:
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 0s
+        exp_samples: []
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: [{ labels: '{alertname="ClusterSideEffect",subject="n3"}', value: 1 }]
+  - name: planned work only waits to be overdue
+    interval: 1m
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",instance="n1"}', values: '1x30' }
+      - series: 'cluster_attention{cause="new",subject="n3",kind="planned",level="warning",job="cluster",instance="n1"}'
+        values: '1x30'
+    promql_expr_test:
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples: []
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="pending"})'
+        eval_time: 30m
+        exp_samples: [{ labels: '{alertname="ClusterPlannedWorkOverdue",subject="n3"}', value: 1 }]

@@ -26,6 +26,8 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
 
     public string Address => $"127.0.0.1:{_ports[0]}";
 
+    public int ApiPort => _ports[1];
+
     /// <summary>What the next start of a program uses.</summary>
     public ProgramSet Programs { get; set; } = programs;
 

@@ -19,6 +19,15 @@ public sealed partial class AlertRulesTests
     }
 
     [Fact]
+    public async Task Alertmanager_takes_the_routes()
+    {
+        Assert.SkipUnless(Programs.Installed("amtool"), Programs.Missing("amtool"));
+        string routes = MetricsPage.InRepository("helm/cluster/files/alertmanager.yaml");
+        ProcessResult result = await ProcessRunner.RunAsync("amtool", ["check-config", routes], Eventually.Deadline);
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+    }
+
+    [Fact]
     [CpuBound]
     public async Task Each_alert_fires_when_it_should_and_only_then()
     {
