@@ -19,6 +19,7 @@ metadata: { name: clusterd }
 rules:
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
+  - { apiGroups: [""], resources: [nodes/status, pods/status], verbs: [patch] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

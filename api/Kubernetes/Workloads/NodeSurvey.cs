@@ -23,6 +23,7 @@ internal sealed partial class NodeSurvey(
 {
     private const double MaxPauseSeconds = 15;
 
+    private readonly ReleaseKeeper _keeper = new(context.Contact);
     private readonly ReleaseEvents _events = new();
     private readonly NotReadyWatch? _notReady =
         context.Configuration.FenceNotReadyAfter is { } limit ? new(limit, TimeProvider.System) : null;
@@ -65,6 +66,9 @@ internal sealed partial class NodeSurvey(
     private static Worker[] ReadUnfenced(ClusterNode node, MonotonicTime now) =>
         node.IsQuorate(now) ? EarlierBoots.Unfenced(node.State) : [];
 
+    private static (OwedRelease Release, DateTimeOffset StoppedAt)[] ReadReleased(ClusterNode node, MonotonicTime now) =>
+        node.IsQuorate(now) ? ReleaseKeeper.Of(node.State) : [];
+
     private View Read(ClusterNode node, MonotonicTime now)
     {
         bool acts = node.ReleaseDutyAt(now).IsMine;
@@ -98,6 +102,7 @@ internal sealed partial class NodeSurvey(
                 }
             }
 
+            await KeepAsync(api, nodes, view.Acts, found, cancellation).ConfigureAwait(false);
             await ReviewAsync(api, found).ConfigureAwait(false);
             foreach ((Worker worker, KubeNode node) in matched.Where(each => !each.Worker.IsSilent))
             {
@@ -131,6 +136,24 @@ internal sealed partial class NodeSurvey(
         }
 
         return found;
+    }
+
+    private async Task KeepAsync(
+        KubeApi api, IReadOnlyList<KubeNode> nodes, bool acts, List<AttentionDocument> found, CancellationToken cancellation)
+    {
+        foreach (var done in await context.Runtime.ReadAsync(ReadReleased, cancellation).ConfigureAwait(false))
+        {
+            async Task<OwedRelease?> ReadAgainAsync() =>
+                (await context.Runtime.ReadAsync(ReadReleased, cancellation).ConfigureAwait(false))
+                    .Select(each => each.Release).FirstOrDefault(each => each.Operation == done.Release.Operation);
+
+            string name = context.NodeOf(done.Release.NodeName);
+            if (nodes.FirstOrDefault(each => each.Name == name) is { } node
+                && await _keeper.KeepAsync(api, node, done, acts ? ReadAgainAsync : null).ConfigureAwait(false) is { } item)
+            {
+                found.Add(item);
+            }
+        }
     }
 
     private List<(Worker, KubeNode)> Match(Worker[] workers, IReadOnlyList<KubeNode> nodes, List<AttentionDocument> found)

@@ -27,7 +27,7 @@ internal sealed partial class WorkloadContext(KubernetesConfiguration configurat
 
     public EarlierBoots Boots { get; } = new();
 
-    public KubeApi Begin(CancellationToken cancellation) => _connection.Begin(s_deadline, cancellation);
+    public KubeApi Begin(CancellationToken cancellation) => _connection.Begin(s_deadline, cancellation).WithLimitPerCall();
 
     public async Task<IReadOnlyList<KubeNode>> ListNodesAsync(KubeApi api)
     {

@@ -13,6 +13,7 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
     private static readonly TimeSpan s_dutyPoll = TimeSpan.FromMilliseconds(200);
 
     private readonly ConcurrentDictionary<ulong, string> _delays = new();
+    private readonly ConcurrentDictionary<ulong, string> _failures = new();
     private readonly Dictionary<OperationId, Task> _tries = [];
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -39,6 +40,7 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
         if (!isAnyOwed)
         {
             _delays.Clear();
+            _failures.Clear();
         }
 
         // A try can end, and the duty can pass to this node, without a log entry.
@@ -50,7 +52,7 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
     {
         if (!await TryAsync(owed, cancellation).ConfigureAwait(false))
         {
-            await Task.Delay(s_retry, cancellation).ConfigureAwait(false);
+            await Task.Delay(owed.IsTainted ? 4 * s_retry : s_retry, cancellation).ConfigureAwait(false);
         }
     }
 
@@ -66,16 +68,17 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
             KubeApi api = context.Begin(cancellation);
             string name = await context.FindNodeAsync(api, owed.NodeName).ConfigureAwait(false);
             string? earlierBoot = context.Boots.Of(owed.NodeName);
-
-            // Read again within the deadline, which thereby bounds the age of what the attempt acts on.
-            (ReleaseDuty duty, _) = await ReadAsync(cancellation).ConfigureAwait(false);
-            if (duty.Owed.FirstOrDefault(each => each.Operation == owed.Operation) is not { } current)
+            ReleaseAttempt attempt =
+                new(api, ReadOwedAsync, context.Contact, (step, detail) => reports.Add(ReportAsync(step, detail)));
+            end = await attempt.RunAsync(name, earlierBoot).ConfigureAwait(false);
+            if (end.Step == ReleaseStepKind.Delayed && !owed.IsTainted
+                && _failures.TryGetValue(owed.Operation.Value, out string? failure))
             {
-                return true;
+                // Each failure begins the kubelet's time to report again, and that wait must not hide its cause.
+                end.Detail += $". Before that: {failure}";
             }
 
-            ReleaseAttempt attempt = new(api, current, context.Contact, (step, detail) => reports.Add(ReportAsync(step, detail)));
-            end = await attempt.RunAsync(name, earlierBoot).ConfigureAwait(false);
+            (ReleaseDuty duty, _) = await ReadAsync(cancellation).ConfigureAwait(false);
             if (!duty.IsMine && end.Step == ReleaseStepKind.Refused)
             {
                 // A refusal is final, and the node on duty may have seen the boot that this one has missed.
@@ -85,6 +88,7 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
         catch (HttpFailure error)
         {
             context.Contact.Failed();
+            _failures[owed.Operation.Value] = error.Message;
             end = (ReleaseStepKind.Delayed, error.Message);
         }
 
@@ -105,6 +109,9 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
         }
 
         return false;
+
+        async Task<OwedRelease?> ReadOwedAsync() => (await ReadAsync(cancellation).ConfigureAwait(false))
+            .Duty.Owed.FirstOrDefault(each => each.Operation == owed.Operation);
 
         Task<bool> ReportAsync(ReleaseStepKind step, string detail) =>
             context.ReportAsync(owed.Operation.Value, owed.NodeName, step, detail, cancellation);

@@ -14,4 +14,7 @@ public sealed class HttpFailure(FenceFailure failure, bool mayPass, string messa
 
     /// <summary>Whether the same request may succeed a moment later.</summary>
     public bool MayPass { get; } = mayPass;
+
+    /// <summary>Whether the answer was too long to be read.</summary>
+    internal bool IsTooLong { get; init; }
 }

@@ -114,7 +114,10 @@ internal sealed class TrustedServer : IDisposable
             .ReadAsync(response.Content, _longestBody, unpacksGzip: false, firstLineOnly, cancellation)
             .ConfigureAwait(false) ?? throw new HttpFailure(
                 FenceFailure.Device, mayPass: false,
-                $"{_name} sent an answer of more than {_longestBody / 1024} KB, which was not read. Check the address.");
+                $"{_name} sent an answer of more than {_longestBody / 1024} KB, which was not read. Check the address.")
+            {
+                IsTooLong = true,
+            };
         return Encoding.UTF8.GetString(body.AsSpan());
     }
 

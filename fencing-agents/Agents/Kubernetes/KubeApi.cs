@@ -12,16 +12,23 @@ namespace Cluster.Fencing.Kubernetes;
 /// <remarks>Every call throws <see cref="HttpFailure"/> when it gets no usable answer.</remarks>
 public sealed class KubeApi
 {
-    internal const int LongestAnswer = 8 * 1024 * 1024;
+    // etcd stores an object of up to 1.5 MB, and JSON can take six bytes for one.
+    internal const int LongestAnswer = 10 * 1024 * 1024;
 
     private const int Page = 200;
-    private const int MostPages = 100;
+    private const int MostPages = 10_000;
+    private const int MaxRetries = 4;
     private const int LongestMessage = 300;
+
+    // The server queues a request for up to 15 s, and gives a write 34 s with all its admission webhooks.
+    private static readonly TimeSpan s_readLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_writeLimit = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan s_maxGap = TimeSpan.FromSeconds(10);
 
     private readonly TrustedServer _server;
     private readonly string _token;
-    private readonly Deadline _deadline;
     private readonly CancellationToken _cancellation;
+    private Deadline _deadline;
 
     internal KubeApi(TrustedServer server, string token, TimeSpan deadline, CancellationToken cancellation) =>
         (_server, _token, _deadline, _cancellation) = (server, token, new Deadline(deadline), cancellation);
@@ -32,6 +39,14 @@ public sealed class KubeApi
     /// <summary>The server's clock at the last <see cref="GetAsync"/>, or else this machine's.</summary>
     internal DateTimeOffset ServerTime { get; private set; } = DateTimeOffset.UtcNow;
 
+    private bool IsPatient { get; init; }
+
+    /// <summary>
+    /// A series in which each call gets as long as a working server may take, and is repeated if it is throttled. Its deadline
+    /// bounds only the time between two calls, so that a pause of this process ends it.
+    /// </summary>
+    public KubeApi WithLimitPerCall() => new(_server, _token, s_maxGap, _cancellation) { IsPatient = true };
+
     /// <summary>An object; null when there is none.</summary>
     public async Task<JsonObject?> GetAsync(string path)
     {
@@ -41,14 +56,31 @@ public sealed class KubeApi
     }
 
     /// <summary>All objects of a list, however many pages it has.</summary>
-    public async Task<List<JsonObject>> ListAsync(string path)
+    public Task<List<JsonObject>> ListAsync(string path) => ListAsync(path, item => item);
+
+    /// <summary>The same, of which only what <paramref name="keep"/> returns stays in memory.</summary>
+    internal async Task<List<JsonObject>> ListAsync(string path, Func<JsonObject, JsonObject?> keep)
     {
         var items = new List<JsonObject>();
         var next = "";
+        var size = Page;
         for (var page = 0; page < MostPages; page++)
         {
-            var asked = $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}limit={Page}{(next.Length > 0 ? $"&continue={Uri.EscapeDataString(next)}" : "")}";
-            var list = Parse(Require(await SendAsync(HttpMethod.Get, asked, null, null).ConfigureAwait(false), "list", path), path);
+            var asked = $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}limit={size}"
+                + (next.Length > 0 ? $"&continue={Uri.EscapeDataString(next)}" : "");
+            string body;
+            try
+            {
+                body = Require(await SendAsync(HttpMethod.Get, asked, null, null).ConfigureAwait(false), "list", path);
+            }
+            catch (HttpFailure error) when (error.IsTooLong && size > 1)
+            {
+                size = Math.Max(1, size / 8);
+                continue;
+            }
+
+            size = body.Length < LongestAnswer / 4 ? Math.Min(Page, size * 2) : size;
+            var list = Parse(body, path);
 
             // A list that cannot be read is no empty list.
             if (list["items"] is not JsonArray array)
@@ -56,7 +88,7 @@ public sealed class KubeApi
                 throw NotUnderstood(path);
             }
 
-            items.AddRange(array.Select(item => item as JsonObject ?? throw NotUnderstood(path)));
+            items.AddRange(array.Select(item => keep(item as JsonObject ?? throw NotUnderstood(path))).OfType<JsonObject>());
             next = Text(list, "metadata", "continue");
             if (next.Length == 0)
             {
@@ -64,7 +96,8 @@ public sealed class KubeApi
             }
         }
 
-        throw new HttpFailure(FenceFailure.Device, mayPass: false, $"The API server's list of {path} has more than {MostPages * Page} entries, which were not read.");
+        throw new HttpFailure(
+            FenceFailure.Device, mayPass: false, $"The API server's list of {path} has over {MostPages} pages. Check its log.");
     }
 
     /// <summary>Waits until a list has an object that the field selector matches; false if the server ends the watch.</summary>
@@ -82,6 +115,21 @@ public sealed class KubeApi
     {
         var answer = await SendAsync(HttpMethod.Patch, path, patch, "application/merge-patch+json").ConfigureAwait(false);
         if (answer.Status == HttpStatusCode.Conflict)
+        {
+            return false;
+        }
+
+        Require(answer, "change", path);
+        return true;
+    }
+
+    /// <summary>Changes an object's status; false when it is gone, or does not match <paramref name="expected"/>.</summary>
+    internal async Task<bool> MergeStatusAsync(string path, JsonObject expected, JsonObject status)
+    {
+        var patch = new JsonObject { ["metadata"] = expected, ["status"] = status };
+        path += "/status";
+        var answer = await SendAsync(HttpMethod.Patch, path, patch, "application/merge-patch+json").ConfigureAwait(false);
+        if (answer.Status is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
             return false;
         }
@@ -143,6 +191,33 @@ public sealed class KubeApi
 
     private async Task<HttpAnswer> SendAsync(HttpMethod method, string path, JsonObject? body, string? type, bool isWatch = false)
     {
+        for (var retries = 0; IsPatient && !_deadline.Passed; retries++)
+        {
+            HttpAnswer answer;
+            try
+            {
+                var limit = method == HttpMethod.Get ? s_readLimit : s_writeLimit;
+                answer = await SendOnceAsync(method, path, body, type, isWatch, limit).ConfigureAwait(false);
+            }
+            finally
+            {
+                _deadline = new Deadline(s_maxGap);
+            }
+
+            if (answer.Status != HttpStatusCode.TooManyRequests || retries == MaxRetries)
+            {
+                return answer;
+            }
+
+            await PauseAsync(TimeSpan.FromSeconds(Math.Min(answer.RetryAfter?.TotalSeconds ?? 1, 8))).ConfigureAwait(false);
+        }
+
+        return await SendOnceAsync(method, path, body, type, isWatch, Remaining).ConfigureAwait(false);
+    }
+
+    private async Task<HttpAnswer> SendOnceAsync(
+        HttpMethod method, string path, JsonObject? body, string? type, bool isWatch, TimeSpan limit)
+    {
         // With HTTP/2, parallel requests need no further TLS handshake. A server without it gets HTTP/1.1.
         using var request = new HttpRequestMessage(method, path) { Version = HttpVersion.Version20 };
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", _token);
@@ -153,7 +228,7 @@ public sealed class KubeApi
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(type!);
         }
 
-        return await _server.SendAsync(request, Remaining, firstLineOnly: isWatch, _cancellation).ConfigureAwait(false);
+        return await _server.SendAsync(request, limit, firstLineOnly: isWatch, _cancellation).ConfigureAwait(false);
     }
 
     private string Require(HttpAnswer answer, string verb, string path)
@@ -166,6 +241,9 @@ public sealed class KubeApi
         var (failure, mayPass, advice) = answer.Status switch
         {
             HttpStatusCode.Unauthorized => (FenceFailure.Authentication, false, "Check the service account's token."),
+            _ when answer.Body.Contains("webhook \\\"", StringComparison.Ordinal) =>
+                (FenceFailure.Device, (int)answer.Status >= 500, "Repair that webhook, or exempt this account from it."),
+            HttpStatusCode.GatewayTimeout => (FenceFailure.Device, true, "Check its admission webhooks and its log."),
             HttpStatusCode.Forbidden => (FenceFailure.Privilege, false, "Give the service account the rights that the documentation lists."),
             HttpStatusCode.TooManyRequests => (FenceFailure.Device, true, "Check its load."),
             _ => (FenceFailure.Device, (int)answer.Status >= 500, "Check its log."),

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -9,8 +10,11 @@ public sealed class KubeNode
 {
     private readonly KubeApi _api;
     private readonly NodeObject _seen;
+    private readonly JsonObject _json;
+    private List<JsonObject> _pods = [];
 
-    private KubeNode(KubeApi api, JsonObject json) => (_api, _seen) = (api, new NodeObject(json));
+    /// <summary>Wraps a Node that was read through <paramref name="api"/>.</summary>
+    public KubeNode(KubeApi api, JsonObject json) => (_api, _json, _seen) = (api, json, new NodeObject(json));
 
     /// <summary>Its name.</summary>
     public string Name => _seen.Name;
@@ -23,6 +27,22 @@ public sealed class KubeNode
 
     /// <summary>Whether its condition Ready is true.</summary>
     public bool IsReady => _seen.IsReady;
+
+    /// <summary>Whether Kubernetes has stopped hearing its kubelet.</summary>
+    public bool IsUnheard => ReadyCondition.Text(_json, "status") == "Unknown";
+
+    /// <summary>Whether its kubelet reports a graceful node shutdown.</summary>
+    public bool IsShuttingDown =>
+        ReadyCondition.Text(_json, "message").Contains("node is shutting down", StringComparison.Ordinal);
+
+    /// <summary>When its kubelet last reported its status, by that machine's clock.</summary>
+    public DateTimeOffset? ReportedAt =>
+        DateTimeOffset.TryParse(ReadyCondition.Text(_json, "lastHeartbeatTime"), CultureInfo.InvariantCulture, out var time)
+            ? time
+            : null;
+
+    /// <summary>Whether it is out of service, whoever set the taint.</summary>
+    public bool IsTainted => Mark is not null || HasForeignTaint;
 
     /// <summary>Whether <see cref="NoteReadyAsync"/> has found it Ready in its present boot.</summary>
     public bool WasReady => _seen.WasReady;
@@ -40,11 +60,12 @@ public sealed class KubeNode
     public static async Task<IReadOnlyList<KubeNode>> ListAsync(KubeApi api)
     {
         ArgumentNullException.ThrowIfNull(api);
-        return (await api.ListAsync("api/v1/nodes").ConfigureAwait(false)).ConvertAll(json => new KubeNode(api, json));
+        var nodes = await api.ListAsync("api/v1/nodes", NodeWork.Trim).ConfigureAwait(false);
+        return nodes.ConvertAll(json => new KubeNode(api, json));
     }
 
     /// <summary>Reads, in one round trip, a Node and those of its pods that the taint evicts, StatefulSets' first.</summary>
-    public static async Task<(KubeNode? Node, IReadOnlyList<(string Path, string Uid)> Pods)> ReadAsync(KubeApi api, string name)
+    public static async Task<(KubeNode? Node, IReadOnlyList<KubePod> Pods)> ReadAsync(KubeApi api, string name)
     {
         ArgumentNullException.ThrowIfNull(api);
         var (reading, listing) = (api.GetAsync(NodeWork.PathOf(name)), NodeWork.PodsAsync(api, name));
@@ -54,8 +75,8 @@ public sealed class KubeNode
             return (null, []);
         }
 
-        var node = new KubeNode(api, json);
-        return (node, NodeWork.Evicted(await listing.ConfigureAwait(false), node._seen));
+        var node = new KubeNode(api, json) { _pods = await listing.ConfigureAwait(false) };
+        return (node, NodeWork.Evicted(api, node._pods, node._seen));
     }
 
     /// <summary>The rights that the service account lacks for all this, as in "patch nodes".</summary>
@@ -75,6 +96,18 @@ public sealed class KubeNode
         NodeWork.PathOf(Name),
         _seen.Taint(new TaintMark(Mark?.Since ?? KubeApi.Timestamp(_api.ServerTime), operation, BootId)));
 
+    /// <summary>
+    /// Does to a Ready Node from <see cref="ReadAsync"/> what the node controller does 50 s later; false if anything has changed
+    /// since it was read. The pods come first, because that controller marks them only if it has changed the Node itself.
+    /// </summary>
+    public async Task<bool> MarkNotReadyAsync()
+    {
+        var marked = await Task.WhenAll(_pods.Select(pod => new KubePod(_api, pod).MarkNotReadyAsync())).ConfigureAwait(false);
+        return Array.TrueForAll(marked, each => each)
+            && await ReadyCondition.SetAsync(_api, NodeWork.PathOf(Name), _json, "Unknown", "NodeStatusUnknown")
+                .ConfigureAwait(false);
+    }
+
     /// <summary>Removes a daemon's taint; false if it has none, or has changed since it was read.</summary>
     public async Task<bool> UntaintAsync() =>
         Mark is not null && await _api.MergeAsync(NodeWork.PathOf(Name), _seen.Untaint()).ConfigureAwait(false);
@@ -82,11 +115,11 @@ public sealed class KubeNode
     /// <summary>Names the pods and attachments that are left from before the taint.</summary>
     public async Task<IReadOnlyList<string>> LeftoversAsync()
     {
-        var pods = NodeWork.Evicted(await NodeWork.PodsAsync(_api, Name).ConfigureAwait(false), _seen);
+        var pods = NodeWork.Evicted(_api, await NodeWork.PodsAsync(_api, Name).ConfigureAwait(false), _seen);
         var attachments = await NodeWork.AttachmentsAsync(_api, Name).ConfigureAwait(false);
         return
         [
-            .. pods.Select(pod => pod.Path.Split('/')).Select(path => $"pod {path[^3]}/{path[^1]}"),
+            .. pods.Select(pod => pod.Description),
             .. attachments.Where(each => !IsInUse(each)).Select(each => $"attachment {Attachment.From(each).Name}"),
         ];
     }

@@ -68,8 +68,7 @@ internal sealed class NodeObject(JsonObject json)
     public IEnumerable<string> VolumesInUse => (json["status"]?["volumesInUse"] as JsonArray ?? []).Select(name => KubeApi.Text(name));
 
     /// <summary>Whether the kubelet is heard; that it is not tells of the network as much as of the node.</summary>
-    public bool IsReady => (json["status"]?["conditions"] as JsonArray ?? []).Any(condition =>
-        KubeApi.Text(condition, "type") == "Ready" && KubeApi.Text(condition, "status") == "True");
+    public bool IsReady => ReadyCondition.Text(json, "status") == "True";
 
     public bool WasReady => BootId.Length > 0 && KubeApi.Text(json, "metadata", "annotations", ReadyBootKey) == BootId;
 

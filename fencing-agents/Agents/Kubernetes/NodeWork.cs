@@ -10,10 +10,26 @@ internal static class NodeWork
     public static string PathOf(string node) => $"api/v1/nodes/{Uri.EscapeDataString(node)}";
 
     /// <summary>All pods of a node.</summary>
-    public static async Task<List<JsonObject>> PodsAsync(KubeApi api, string node)
+    public static Task<List<JsonObject>> PodsAsync(KubeApi api, string node) => api.ListAsync(
+        $"api/v1/pods?fieldSelector={Uri.EscapeDataString($"spec.nodeName={node}")}", pod => KeepIfOn(node, pod));
+
+    /// <summary>A copy of an object without its largest unused parts. Unlike a clone, it does not keep its page alive.</summary>
+    public static JsonObject Trim(JsonObject item)
     {
-        var pods = await api.ListAsync($"api/v1/pods?fieldSelector={Uri.EscapeDataString($"spec.nodeName={node}")}").ConfigureAwait(false);
-        return pods.FindAll(pod => KubeApi.Text(pod, "spec", "nodeName") == node);
+        (item["metadata"] as JsonObject)?.Remove("managedFields");
+        (item["spec"] as JsonObject)?.Remove("containers");
+        (item["spec"] as JsonObject)?.Remove("initContainers");
+        (item["status"] as JsonObject)?.Remove("images");
+        var annotations = item["metadata"]?["annotations"] as JsonObject ?? [];
+        foreach (var key in annotations.Select(each => each.Key).ToArray())
+        {
+            if (key != Mirror && !key.StartsWith("fencing.cluster/", StringComparison.Ordinal))
+            {
+                annotations.Remove(key);
+            }
+        }
+
+        return JsonNode.Parse(item.ToJsonString())!.AsObject();
     }
 
     /// <summary>
@@ -27,26 +43,26 @@ internal static class NodeWork
     /// <remarks>
     /// Those made after the taint never ran, and are left out: a controller whose template names the node makes them without end.
     /// </remarks>
-    public static List<(string Path, string Uid)> Evicted(IEnumerable<JsonObject> pods, NodeObject node) =>
+    public static List<KubePod> Evicted(KubeApi api, IEnumerable<JsonObject> pods, NodeObject node) =>
     [
         .. pods
             .Where(pod => !IsMirror(pod) && node.Mark?.Precedes(KubeApi.Text(pod, "metadata", "creationTimestamp")) != true)
             .Where(pod => !(pod["spec"]?["tolerations"] as JsonArray ?? []).Any(each => Tolerates(each, node.TaintValue)))
             .OrderByDescending(pod => IsOwnedBy(pod, "StatefulSet"))
-            .Select(PlaceOf),
+            .Select(pod => new KubePod(api, pod)),
     ];
 
     /// <summary>The volume attachments of a node.</summary>
-    public static async Task<List<JsonObject>> AttachmentsAsync(KubeApi api, string node)
-    {
-        var attachments = await api.ListAsync("apis/storage.k8s.io/v1/volumeattachments").ConfigureAwait(false);
-        return attachments.FindAll(attachment => KubeApi.Text(attachment, "spec", "nodeName") == node);
-    }
+    public static Task<List<JsonObject>> AttachmentsAsync(KubeApi api, string node) =>
+        api.ListAsync("apis/storage.k8s.io/v1/volumeattachments", attachment => KeepIfOn(node, attachment));
 
-    private static (string Path, string Uid) PlaceOf(JsonObject pod) => (
+    public static (string Path, string Uid) PlaceOf(JsonObject pod) => (
         $"api/v1/namespaces/{Uri.EscapeDataString(KubeApi.Text(pod, "metadata", "namespace"))}"
             + $"/pods/{Uri.EscapeDataString(KubeApi.Text(pod, "metadata", "name"))}",
         KubeApi.Text(pod, "metadata", "uid"));
+
+    private static JsonObject? KeepIfOn(string node, JsonObject item) =>
+        KubeApi.Text(item, "spec", "nodeName") == node ? Trim(item) : null;
 
     private static bool Tolerates(JsonNode? toleration, string value) =>
         KubeApi.Text(toleration, "effect") is "" or "NoExecute"

@@ -8,8 +8,8 @@ namespace Cluster.Fencing.Kubernetes;
 /// <param name="BootId">The boot that was proven stopped.</param>
 public sealed record TaintMark(string Since, ulong Operation, string BootId)
 {
-    // The time is taken before the patch is sent, and API servers' clocks differ a little.
-    private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(15);
+    // The time is taken before the patch is sent, webhooks can hold that for 34 s, and API servers' clocks differ a little.
+    private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(45);
 
     internal string Text => $"{Since},{Operation},{BootId}";
 

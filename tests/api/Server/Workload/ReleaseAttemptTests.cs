@@ -18,7 +18,9 @@ public sealed class ReleaseAttemptTests : StandInCluster
 
         Assert.Equal([Checked, Tainted, PodsDeleted], await ReleaseAsync(Owed));
 
-        Assert.Equal(["GET", "GET", "PATCH", "DELETE", "GET", "GET"], Server.Requests.Select(each => each.Split(' ')[0]));
+        Assert.Equal(
+            ["GET", "GET", "PATCH", "DELETE", "GET", "GET", "PATCH", "GET", "GET"],
+            Server.Requests.Select(each => each.Split(' ')[0]));
         Assert.Equal((true, "static", "db-1"), (Server.IsTainted("n1"), Server.PodsOf("n1")[0], Server.PodsOf("n2")[0]));
     }
 

@@ -24,7 +24,10 @@ public abstract class StandInCluster : IAsyncLifetime
 
     protected SimulatedApiServer Server { get; private set; } = null!;
 
-    protected KubeApi Api => _connection.Begin(Eventually.Deadline, TestContext.Current.CancellationToken);
+    protected KubeApi Api => _connection.Begin(Eventually.Deadline, TestContext.Current.CancellationToken).WithLimitPerCall();
+
+    /// <summary>What the last release ended with.</summary>
+    protected string Detail { get; private set; } = "";
 
     private protected FakeTimeProvider Time { get; } = new();
 
@@ -62,8 +65,9 @@ public abstract class StandInCluster : IAsyncLifetime
     protected async Task<ReleaseStepKind[]> ReleaseAsync(OwedRelease owed, string? earlierBoot = null)
     {
         List<ReleaseStepKind> steps = [];
-        var (last, _) = await new ReleaseAttempt(Api, owed, Contact, (step, _) => steps.Add(step))
-            .RunAsync(owed.NodeName, earlierBoot);
+        ReleaseAttempt attempt = new(Api, () => Task.FromResult<OwedRelease?>(owed), Contact, (step, _) => steps.Add(step));
+        var (last, detail) = await attempt.RunAsync(owed.NodeName, earlierBoot);
+        Detail = detail;
         return [.. steps, last];
     }
 }

@@ -6,6 +6,12 @@ public sealed class ApiFaults
     /// <summary>Answers so many requests with 503.</summary>
     public int Unavailable { get; set; }
 
+    /// <summary>Answers so many requests with 429.</summary>
+    public int Throttled { get; set; }
+
+    /// <summary>A controller removes the taints of a Node that is Ready.</summary>
+    public bool UntaintsReadyNodes { get; set; }
+
     /// <summary>Lets somebody else change the node just before so many patches.</summary>
     public int Conflicts { get; set; }
 

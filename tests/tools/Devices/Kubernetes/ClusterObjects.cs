@@ -125,6 +125,11 @@ internal sealed class ClusterObjects(ApiFaults faults)
         }
 
         _nodes[name] = MergePatch.Apply(node, patch)!.AsObject();
+        if (faults.UntaintsReadyNodes && (string?)_nodes[name]["status"]!["conditions"]![0]!["status"] == "True")
+        {
+            _nodes[name]["spec"]!["taints"] = new JsonArray();
+        }
+
         Touch(_nodes[name]);
         return true;
     }

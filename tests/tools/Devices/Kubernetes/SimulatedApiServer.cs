@@ -168,12 +168,23 @@ public sealed class SimulatedApiServer : IAsyncDisposable
             return Refuse(503, "the server is currently unable to handle the request");
         }
 
+        if (Faults.Throttled > 0)
+        {
+            Faults.Throttled--;
+            request.HttpContext.Response.Headers.RetryAfter = "0";
+            return Refuse(429, "too many requests");
+        }
+
         string[] path = request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries);
         return (request.Method, path) switch
         {
             ("GET", ["api", "v1", "nodes"]) => Allowed("list nodes", () => List(request, _objects.Nodes)),
             ("GET", ["api", "v1", "nodes", var name]) => Allowed("get nodes", () => _objects.Node(name) is { } node ? (200, node.DeepClone()) : Refuse(404, $"nodes \"{name}\" not found")),
             ("PATCH", ["api", "v1", "nodes", var name]) => Allowed("patch nodes", () => Patch(request, name, text)),
+            ("PATCH", ["api", "v1", "nodes", var name, "status"]) =>
+                Allowed("patch nodes/status", () => Patch(request, name, text)),
+            ("PATCH", ["api", "v1", "namespaces", "apps", "pods", var name, "status"]) =>
+                Allowed("patch pods/status", () => PatchPod(name, text)),
             ("GET", ["api", "v1", "pods"]) => Allowed("list pods", () => Pods(request)),
             ("GET", ["api", "v1", "persistentvolumes"]) => Allowed("list persistentvolumes", () => List(request, _objects.Volumes)),
             ("DELETE", ["api", "v1", "namespaces", "apps", "pods", var name]) => Allowed("delete pods", () => Delete(name, text)),
@@ -237,6 +248,17 @@ public sealed class SimulatedApiServer : IAsyncDisposable
         return _objects.Patch(name, patch)
             ? (200, _objects.Node(name)!.DeepClone())
             : Refuse(409, "the object has been modified; please apply your changes to the latest version and try again");
+    }
+
+    private (int, JsonNode) PatchPod(string name, string text)
+    {
+        if (_objects.Pods.FirstOrDefault(each => (string?)each["metadata"]!["name"] == name) is not { } pod)
+        {
+            return Refuse(404, $"pods \"{name}\" not found");
+        }
+
+        pod["status"] = MergePatch.Apply(pod["status"], JsonNode.Parse(text)!["status"]);
+        return (200, pod.DeepClone());
     }
 
     private (int, JsonNode) Delete(string name, string text)
