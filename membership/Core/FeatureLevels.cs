@@ -115,6 +115,9 @@ public static class FeatureLevels
     /// <summary>The daemons' probes help to choose the side of a cut that gives way. Came with the same release.</summary>
     public const uint TestedPaths = Rollback;
 
+    /// <summary>A worker that fails between two pods of its daemon can be fenced, though it has left.</summary>
+    public const uint Rollouts = Rollback;
+
     /// <summary>A service can have conditions, and can be left unmanaged, restarted or extended while it runs.</summary>
     public const uint ServiceCare = Rollback;
 

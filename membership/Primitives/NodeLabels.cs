@@ -6,6 +6,9 @@ public static class NodeLabels
     /// <summary>The node's Kubernetes Node is unschedulable, so the worker may be retired next. Any value counts.</summary>
     public const string Cordoned = "kubernetes-cordoned";
 
+    /// <summary>The daemon's pod is being replaced on a worker that runs on. Its value is the incarnation that stops.</summary>
+    public const string Replacing = "kubernetes-replacing";
+
     /// <summary>Nodes with the same value can fail together, as a rack does. The votes are spread over the values.</summary>
     public const string FailureDomain = "failure-domain";
 

@@ -75,13 +75,16 @@ internal sealed class MemberApi(int port, RoundLog log) : IDisposable
     public Task CordonAsync(NodeDocument member, bool on, CancellationToken cancellation) =>
         CordonAsync(_client!, member, on, cancellation);
 
+    public static Task CordonAsync(ApiClient api, NodeDocument member, bool on, CancellationToken cancellation) =>
+        LabelAsync(api, member, Membership.NodeLabels.Cordoned, on ? "true" : null, cancellation);
+
     /// <summary>Refused if the member has changed since it was read, so no other label is overwritten.</summary>
-    public static Task CordonAsync(ApiClient api, NodeDocument member, bool on, CancellationToken cancellation)
+    public static Task LabelAsync(ApiClient api, NodeDocument member, string key, string? value, CancellationToken cancellation)
     {
-        Dictionary<string, string> labels = new(member.Labels) { [Membership.NodeLabels.Cordoned] = "true" };
-        if (!on)
+        Dictionary<string, string> labels = new(member.Labels) { [key] = value ?? "" };
+        if (value is null)
         {
-            labels.Remove(Membership.NodeLabels.Cordoned);
+            labels.Remove(key);
         }
 
         return api.SendAsync(

@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
 using Cluster.Api.Cli.Http;
-using Cluster.Api.Cli.Kubernetes.Issuing;
-using Cluster.Fencing.Http;
 using Cluster.Fencing.Kubernetes;
 
 namespace Cluster.Api.Cli.Kubernetes.Workers;
@@ -66,48 +63,11 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
         }
     }
 
-    /// <summary>Drains a member whose Node is not selected. Kubernetes stops its pod sooner than the issuer notices.</summary>
+    /// <summary>Runs the <see cref="StopHook"/>.</summary>
     public async Task DepartAsync(string socket, CancellationToken cancellation)
     {
         using var own = new ApiClient(Endpoint.Parse($"unix:{socket}"), new Access(null, null, null));
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_deadline);
-        try
-        {
-            while (!await log.TryAsync(() => TryDepartAsync(own, limit.Token)).ConfigureAwait(false))
-            {
-                await Task.Delay(s_answerInterval, limit.Token).ConfigureAwait(false);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            log.Write("Stopping without a drain. If the cluster then lacks this vote, select the Node again.");
-        }
-    }
-
-    private async Task<bool> TryDepartAsync(ApiClient own, CancellationToken cancellation)
-    {
-        Enrollment stored;
-        try
-        {
-            stored = Stored();
-            KubeApi api = kubernetes.Begin(s_deadline, cancellation);
-            Func<JsonObject, bool> selects = await installation.ReadSelectorAsync(api).ConfigureAwait(false);
-            if (await api.GetAsync($"api/v1/nodes/{stored.Node}").ConfigureAwait(false) is { } node && selects(node))
-            {
-                return true;
-            }
-        }
-        catch (Exception error) when (error is CliException or HttpFailure { MayPass: false })
-        {
-            // After an uninstall the DaemonSet and the account are gone.
-            log.Write(error.Message);
-            return true;
-        }
-
-        await MemberApi.DrainAsync(own, stored.Self.Name, on: true, cancellation).ConfigureAwait(false);
-        log.Write($"Draining {stored.Self.Name}, because its Node is not selected.");
-        return true;
+        await new StopHook(kubernetes, installation, own, log).RunAsync(Stored, cancellation).ConfigureAwait(false);
     }
 
     private Enrollment Stored() => folder.Read()

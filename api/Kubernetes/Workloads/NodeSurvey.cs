@@ -25,8 +25,7 @@ internal sealed partial class NodeSurvey(
 
     private readonly ReleaseKeeper _keeper = new(context.Contact);
     private readonly ReleaseEvents _events = new();
-    private readonly NotReadyWatch? _notReady =
-        context.Configuration.FenceNotReadyAfter is { } limit ? new(limit, TimeProvider.System) : null;
+    private readonly NotReadyWatch _notReady = new(context.Configuration.FenceNotReadyAfter, TimeProvider.System);
 
     private List<AttentionDocument> _found = [];
     private IReadOnlyList<string> _missing = [];
@@ -87,6 +86,7 @@ internal sealed partial class NodeSurvey(
         IReadOnlyList<KubeNode>? nodes = null;
         try
         {
+            Deadline fresh = new(ReleaseAttempt.ReportTime);
             KubeApi api = context.Begin(cancellation);
             nodes = await context.ListNodesAsync(api).ConfigureAwait(false);
             TimeSpan answeredFor = context.Contact.Answered();
@@ -94,11 +94,11 @@ internal sealed partial class NodeSurvey(
             Worker[] unfenced = await context.Runtime.ReadAsync(ReadUnfenced, cancellation).ConfigureAwait(false);
             context.Boots.Note(nodes, unfenced, context.NodeOf);
             List<(Worker Worker, KubeNode Node)> matched = Match(view.Workers, nodes, found);
-            foreach (Worker worker in _notReady?.Overdue(matched, nodes, answeredFor) ?? [])
+            foreach (Worker worker in _notReady.Overdue(matched, nodes, answeredFor))
             {
-                if (view.Acts && (!worker.IsSilent || worker.HeldFence != 0))
+                if (view.Acts && (!worker.IsSilent || worker.HeldFence != 0 || worker.IsBetweenPods))
                 {
-                    found.Add(await FenceAsync(worker, view.OnDown, api, cancellation).ConfigureAwait(false));
+                    found.Add(await FenceAsync(worker, view.OnDown, fresh, cancellation).ConfigureAwait(false));
                 }
             }
 
@@ -118,7 +118,7 @@ internal sealed partial class NodeSurvey(
                 }
             }
 
-            foreach ((_, KubeNode node) in matched.Where(_ => view.Acts && _notReady is not null))
+            foreach ((_, KubeNode node) in matched.Where(_ => view.Acts && context.Configuration.FenceNotReadyAfter is not null))
             {
                 await node.NoteReadyAsync().ConfigureAwait(false);
             }
@@ -148,10 +148,18 @@ internal sealed partial class NodeSurvey(
                     .Select(each => each.Release).FirstOrDefault(each => each.Operation == done.Release.Operation);
 
             string name = context.NodeOf(done.Release.NodeName);
-            if (nodes.FirstOrDefault(each => each.Name == name) is { } node
-                && await _keeper.KeepAsync(api, node, done, acts ? ReadAgainAsync : null).ConfigureAwait(false) is { } item)
+            Func<Task<OwedRelease?>> readAgain = ReadAgainAsync;
+            try
             {
-                found.Add(item);
+                if (nodes.FirstOrDefault(each => each.Name == name) is { } node
+                    && await _keeper.KeepAsync(api, node, done, acts ? readAgain : null).ConfigureAwait(false) is { } item)
+                {
+                    found.Add(item);
+                }
+            }
+            catch (HttpFailure error)
+            {
+                found.Add(Item($"the stopped Node {name} can't be kept out of service", error.Message, "check the API server"));
             }
         }
     }
@@ -193,21 +201,24 @@ internal sealed partial class NodeSurvey(
         }
     }
 
-    private async Task<AttentionDocument> FenceAsync(Worker worker, FenceKind kind, KubeApi api, CancellationToken cancellation)
+    private async Task<AttentionDocument> FenceAsync(
+        Worker worker, FenceKind kind, Deadline fresh, CancellationToken cancellation)
     {
         // An operation ends the node's lease at once, so one that can't succeed would block the locks of a working member.
         ClusterDocument status = await readStatus(cancellation).ConfigureAwait(false);
         string detail = "it is not fenced, because no fence device is ready for it";
         bool hasDevice = status.Nodes.Any(
             node => node.Id == worker.Id && node.ReadinessCause is null or AttentionCauses.FenceDegraded);
-        if ((hasDevice || worker.HeldFence != 0) && api.Remaining > TimeSpan.Zero)
+        if ((hasDevice || worker.IsSilent) && !fresh.Passed)
         {
             FenceOpen open = new()
             {
                 Node = worker.Id,
                 Incarnation = worker.Incarnation,
                 Kind = kind,
-                Reason = $"its Kubernetes Node was NotReady for {context.Configuration.FenceNotReadyAfter?.TotalSeconds} s",
+                Reason = worker.IsBetweenPods ? "its kubelet fell silent while its daemon's pod was being replaced"
+                    : worker.IsSilent ? "its daemon is down, and its Kubernetes Node stays NotReady"
+                    : $"its Kubernetes Node was NotReady for {context.Configuration.FenceNotReadyAfter?.TotalSeconds} s",
                 Requester = FenceOperation.ByCluster,
                 Limited = true,
             };

@@ -3,8 +3,15 @@ using Cluster.Fencing.Kubernetes;
 namespace Cluster.Api.Server.Kubernetes;
 
 /// <summary>Finds the workers whose Nodes stay NotReady by a fault of their own, timed by this daemon's clock.</summary>
-internal sealed class NotReadyWatch(TimeSpan limit, TimeProvider time)
+/// <param name="limit">The configured one. Without it, only workers whose daemons are gone too are found.</param>
+/// <param name="time">The clock.</param>
+internal sealed class NotReadyWatch(TimeSpan? limit, TimeProvider time)
 {
+    /// <summary>After so long, Kubernetes itself evicts the pods of a Node that is NotReady.</summary>
+    private static readonly TimeSpan s_eviction = TimeSpan.FromMinutes(5);
+
+    // By incarnation. Kubernetes overwrites the kubelet's announcement once it stops hearing it.
+    private readonly HashSet<ulong> _shuttingDown = [];
     private Dictionary<ulong, long> _since = [];
 
     /// <param name="workers">Those that match their Nodes.</param>
@@ -13,17 +20,29 @@ internal sealed class NotReadyWatch(TimeSpan limit, TimeProvider time)
     public Worker[] Overdue(
         IReadOnlyList<(Worker Worker, KubeNode Node)> workers, IReadOnlyList<KubeNode> all, TimeSpan answeredFor)
     {
+        _shuttingDown.IntersectWith(workers.Where(each => !each.Node.IsReady).Select(each => each.Worker.Incarnation));
+        _shuttingDown.UnionWith(workers.Where(each => each.Node.IsShuttingDown).Select(each => each.Worker.Incarnation));
+
         // A reboot fixes neither a fault that many Nodes share, nor a Node that the last reboot did not make Ready.
         bool areFew = all.Count > 1 && all.Count(node => !node.IsReady) <= Math.Max(1, all.Count / 10);
         Worker[] failing =
         [
             .. from each in workers
                where areFew && each.Node is { IsReady: false, IsCordoned: false, Mark: null, HasForeignTaint: false }
-               where each.Node.WasReady
+               where !_shuttingDown.Contains(each.Worker.Incarnation) && IsWatched(each.Worker, each.Node)
                select each.Worker,
         ];
         long now = time.GetTimestamp();
         _since = failing.ToDictionary(each => each.Incarnation, each => _since.GetValueOrDefault(each.Incarnation, now));
-        return [.. failing.Where(each => answeredFor >= limit && time.GetElapsedTime(_since[each.Incarnation], now) >= limit)];
+        TimeSpan wait = limit ?? s_eviction;
+        return
+        [
+            .. failing.Where(each => each.IsBetweenPods
+                ? answeredFor >= ReleaseAttempt.ReportTime
+                : answeredFor >= wait && time.GetElapsedTime(_since[each.Incarnation], now) >= wait),
+        ];
     }
+
+    private bool IsWatched(Worker worker, KubeNode node) =>
+        worker.IsBetweenPods ? node.IsUnheard : limit is null ? worker.IsSilent : node.WasReady;
 }

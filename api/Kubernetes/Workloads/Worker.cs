@@ -15,16 +15,22 @@ internal sealed record Worker(uint Id, string Name, ulong Incarnation, string Bo
     /// <summary>The fence operation that waits only because its kubelet answers; 0 for none.</summary>
     public ulong HeldFence { get; init; }
 
+    /// <summary>See <see cref="NodeRecord.IsBetweenPods"/>.</summary>
+    public bool IsBetweenPods { get; init; }
+
     public static Worker[] AllOf(ClusterState state) =>
     [
         .. from node in state.Nodes
-           where node is { HasWorkload: true, IsArbiter: false, State: NodeLifeState.Up or NodeLifeState.Down }
+           where node is { HasWorkload: true, IsArbiter: false }
+           where node.State is NodeLifeState.Up or NodeLifeState.Down
+               || (node.IsBetweenPods && state.FeatureLevel >= FeatureLevels.Rollouts)
            join operation in state.OpenOperations on node.Id equals operation.Node into operations
            join release in state.Releases on node.Id equals release.Node into releases
            let open = !operations.Any() ? null : state.OpenOperation(node.Id, node.Incarnation)
            select new Worker(node.Id.Value, node.Name, node.Incarnation.Value, node.BootId, node.Identities)
            {
-               IsSilent = node.IsSuspect || node.State == NodeLifeState.Down,
+               IsSilent = node.IsSuspect || node.State != NodeLifeState.Up,
+               IsBetweenPods = node.IsBetweenPods,
                HeldFence = open is { Hold: HoldCause.Kubelet } && !node.IsMaintained && !node.IsDraining ? open.Id.Value : 0,
                TaintedBy = releases.LastOrDefault(each => each.Release!.WasTainted)?.Id.Value ?? 0,
            },

@@ -87,7 +87,10 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
 
         // The peer's last answer may have come up to an interval later.
         TimeSpan turn = watch.Turn > TimeSpan.Zero ? watch.Turn + Interval : TimeSpan.Zero;
-        (watch.HasAnswered, watch.Left) = (true, (isRefusal && isRetiring ? Max(Timeout, s_maxShutdown) : Timeout) + turn);
+
+        // A graceful node shutdown stops the daemon's pod, and then the kubelet.
+        bool mayShutDown = isRetiring || state.FindNode(probe.Node) is { IsRestarting: true };
+        (watch.HasAnswered, watch.Left) = (true, (isRefusal && mayShutDown ? Max(Timeout, s_maxShutdown) : Timeout) + turn);
         if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.TrustOldKubeletAnswer))
         {
             watch.Left = TimeSpan.MaxValue;

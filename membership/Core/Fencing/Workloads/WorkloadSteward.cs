@@ -16,11 +16,17 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
     private readonly List<(OperationId Operation, NodeId Node, MonotonicTime Since)> _owed = [];
     private LogIndex _observed;
     private ulong _request;
+    private bool _hasArrived;
 
     public void Tick(IDutyHost host, MonotonicTime now)
     {
         NodeRecord? own = host.Member;
         Observe(now);
+        if (own is not null && _request == 0 && !_hasArrived)
+        {
+            EndReplacement(host, own);
+        }
+
         if (own is null || _request != 0 || (own.HasWorkload, own.Kubelet) == (options.HasWorkload, options.Kubelet)
             || state.FeatureLevel < FeatureLevels.Tolerance)
         {
@@ -75,6 +81,20 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
             .Where(each => isMine || (now - each.Since >= s_overdue && state.Voters.Contains(options.Self)))
             .Select(each => Describe(state.FindOperation(each.Operation)!, now - each.Since, wallClockMs));
         return isCurrent && options.HasWorkload ? new(isMine, [.. owed]) : new(false, []);
+    }
+
+    /// <summary>Removes the label of the previous pod. This daemon's own stop may be a shutdown of the machine.</summary>
+    private void EndReplacement(IDutyHost host, NodeRecord own)
+    {
+        _hasArrived = !own.Labels.ContainsKey(NodeLabels.Replacing);
+        if (!_hasArrived)
+        {
+            NodeConfigure change = new() { Node = own.Id.Value, Who = "cluster", SetLabels = true, BasedOn = own.Version };
+            change.Labels.AddRange(own.Labels
+                .Where(label => label.Key != NodeLabels.Replacing)
+                .Select(label => new Label { Key = label.Key, Value = label.Value }));
+            _request = host.Submit(new Command { NodeConfigure = change });
+        }
     }
 
     private static bool CanAct(NodeRecord node) =>

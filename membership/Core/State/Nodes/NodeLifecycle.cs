@@ -73,7 +73,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
 
     public void MarkDown(NodeRecord node, string reason, long silentMs)
     {
-        Invariant.Check(node.State == NodeLifeState.Up, "only a node that is up goes down");
+        Invariant.Check(node.State == NodeLifeState.Up || node.IsBetweenPods, "only a node that should run goes down");
         node.State = NodeLifeState.Down;
         node.ClearSuspicion();
         node.Successor = null;

@@ -87,6 +87,15 @@ public sealed class NodeRecord
     /// <summary>Whether it runs under a kubelet and is cordoned or drained, so it may be stopped on purpose.</summary>
     public bool IsRetiring => Kubelet.Length > 0 && (IsDraining || LabelMap.ContainsKey(NodeLabels.Cordoned));
 
+    /// <summary>
+    /// Whether it has left only for its daemon's next pod, so that its machine is expected to run. A node with a watchdog does
+    /// not count: its leave has disarmed that, so the passing of time would be false evidence.
+    /// </summary>
+    public bool IsBetweenPods =>
+        this is { State: NodeLifeState.Left, HasWorkload: true, Kubelet.Length: > 0, IsRetiring: false, IsMaintained: false }
+        && !IsShuttingDown && !IsStranded && SelfFencing == TimeSpan.Zero
+        && LabelMap.TryGetValue(NodeLabels.Replacing, out string? stopped) && stopped == $"{Incarnation.Value}";
+
     /// <summary>The highest feature level that the daemon of that life understands.</summary>
     public uint FeatureLevel { get; internal set; } = FeatureLevels.First;
 

@@ -6,6 +6,7 @@ namespace Cluster.Api.Server.Tests.Workload;
 public sealed class NotReadyWatchTests : StandInCluster
 {
     private NotReadyWatch _watch;
+    private Worker _worker = new(1, "n1", 10, "old", []);
 
     public NotReadyWatchTests() => _watch = new(TimeSpan.FromSeconds(30), Time);
 
@@ -61,6 +62,30 @@ public sealed class NotReadyWatchTests : StandInCluster
         Assert.DoesNotContain(true, await LookAsync(5));
     }
 
+    [Theory]
+    [InlineData(true, 19)]
+    [InlineData(false, -1)]
+    public async Task By_default_only_a_worker_without_a_daemon_is_overdue_after_five_minutes(bool isSilent, int look)
+    {
+        (_watch, _worker) = (new(null, Time), _worker with { IsSilent = isSilent });
+        await FailAsync();
+
+        Assert.Equal(look, (await LookAsync(21)).IndexOf(true));
+    }
+
+    [Theory]
+    [InlineData("container runtime is down", true)]
+    [InlineData("node is shutting down", false)]
+    public async Task A_worker_between_pods_is_overdue_once_it_is_unheard_unless_it_shut_down(string message, bool isDue)
+    {
+        (_watch, _worker) = (new(null, Time), _worker with { IsSilent = true, IsBetweenPods = true });
+        Change("n1", $$"""{ "status": { "conditions": [{ "type": "Ready", "status": "False", "message": "{{message}}" }] } }""");
+        Assert.DoesNotContain(true, await LookAsync(4));
+
+        Change("n1", """{ "status": { "conditions": [{ "type": "Ready", "status": "Unknown" }] } }""");
+        Assert.Equal([isDue], await LookAsync(1));
+    }
+
     private async Task FailAsync()
     {
         Assert.DoesNotContain(true, await LookAsync(4));
@@ -75,7 +100,7 @@ public sealed class NotReadyWatchTests : StandInCluster
         for (; overdue.Count < times; Time.Advance(TimeSpan.FromSeconds(15)))
         {
             IReadOnlyList<KubeNode> nodes = await KubeNode.ListAsync(Api);
-            Worker worker = new(1, "n1", 10, nodes[0].BootId, []);
+            Worker worker = _worker with { BootId = nodes[0].BootId };
             overdue.Add(_watch.Overdue([(worker, nodes[0])], nodes, Contact.Answered()).Length > 0);
             await nodes[0].NoteReadyAsync();
         }

@@ -117,6 +117,20 @@ public sealed class KubeletTests
     }
 
     [Fact]
+    public void A_worker_whose_daemon_and_kubelet_were_stopped_in_order_gets_time_to_shut_down()
+    {
+        KubeletRig rig = new() { Refuses = true };
+        NodeRecord node = rig.Nodes.Record;
+        NodeRestart restart = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value, GraceMs = 60_000 };
+        rig.Nodes.Target.IsRunning = false;
+        rig.Nodes.Commit(new Command { NodeRestart = restart });
+        rig.StopDaemon(5);
+        rig.Answers = _ => false;
+
+        Assert.InRange(rig.UntilFenced(), 58, 62);
+    }
+
+    [Fact]
     public void A_worker_may_refuse_for_as_long_as_it_is_cordoned()
     {
         KubeletRig rig = new() { Refuses = true };

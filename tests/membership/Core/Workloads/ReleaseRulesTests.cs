@@ -84,6 +84,29 @@ public sealed class ReleaseRulesTests
         Assert.True(Assert.Single(State.Releases).Release!.IsOwed);
     }
 
+    [Theory]
+    [InlineData(NodeLabels.Replacing, 0u, false, NodeLifeState.Down)]
+    [InlineData(NodeLabels.Replacing, 1u, false, NodeLifeState.Left)]
+    [InlineData(NodeLabels.Replacing, 0u, true, NodeLifeState.Left)]
+    [InlineData("other", 0u, false, NodeLifeState.Left)]
+    public void A_node_that_has_left_is_fenced_only_between_two_pods(string label, uint age, bool drains, NodeLifeState after)
+    {
+        ulong incarnation = _driver.Life(3);
+        WorkloadDeclare declare = new() { Node = 3, Incarnation = incarnation, HasWorkload = true, Kubelet = "192.0.2.3:1" };
+        _driver.Apply(new Command { WorkloadDeclare = declare });
+        NodeConfigure change = new() { Node = 3, Who = "ann", Draining = drains, SetLabels = true };
+        change.Labels.Add(new Label { Key = label, Value = $"{incarnation - age}" });
+        _driver.Apply(new Command { NodeConfigure = change });
+        _driver.Leave(3);
+
+        FenceOpen open = new() { Node = 3, Kind = FenceKind.Reboot, Reason = "silent", Requester = "cluster", Limited = true };
+        _driver.Apply(new Command { FenceOpen = open });
+
+        Assert.Equal(after, State.FindNode("n3")!.State);
+        Assert.Equal(after == NodeLifeState.Down, State.OpenOperations.Any(each => !each.IsAskedFor));
+        Assert.Empty(State.Releases);
+    }
+
     [Fact]
     public void A_confirmation_releases_nothing_while_the_kubelet_answers()
     {
