@@ -21,6 +21,7 @@ rules:
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
   - { apiGroups: [""], resources: [nodes/status, pods/status], verbs: [patch] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
+  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

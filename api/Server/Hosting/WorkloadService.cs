@@ -14,9 +14,12 @@ internal static class WorkloadService
         if (daemon.Kubernetes is { } configuration)
         {
             using WorkloadContext context = new(configuration, runtime, log);
-            NodeSurvey survey = new(context, new NodeId(daemon.Self.Id), cluster.ReadAsync, found => cluster.Kubernetes = found);
-            await Task.WhenAll(
-                new WorkloadReleaser(context).RunAsync(cancellation), survey.RunAsync(cancellation)).ConfigureAwait(false);
+            NodeId self = new(daemon.Self.Id);
+            KubeletLeases leases = new(context, self);
+            NodeSurvey survey = new(context, self, cluster.ReadAsync, all => cluster.Kubernetes = [.. all, .. leases.Findings]);
+            WorkloadReleaser releaser = new(context);
+            await Task.WhenAll(releaser.RunAsync(cancellation), survey.RunAsync(cancellation), leases.RunAsync(cancellation))
+                .ConfigureAwait(false);
         }
     }
 }

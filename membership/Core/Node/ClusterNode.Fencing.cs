@@ -33,6 +33,21 @@ public sealed partial class ClusterNode
     /// <summary>Reports all nodes whose Kubernetes Nodes are cordoned. Their kubelets may be stopped without a limit.</summary>
     public void NoteCordoned(IReadOnlyList<NodeId> nodes) => _kubelets.Cordoned = _peerKubelet.Cordoned = nodes;
 
+    /// <summary>Reports all nodes whose kubelets are behind a firewall, and those that have renewed their Leases.</summary>
+    /// <returns>The nodes whose Leases in Kubernetes are to be read now.</returns>
+    public IReadOnlyList<NodeId> NoteFilteredKubelets(
+        IReadOnlyList<NodeId> filtered, IReadOnlyList<NodeId> renewed, MonotonicTime now)
+    {
+        // Not for the peer of two nodes: their turns need equal waits on both sides.
+        _kubelets.Filtered = filtered;
+        foreach (NodeId node in renewed)
+        {
+            _kubelets.Renewed(node);
+        }
+
+        return [.. filtered.Where(node => _kubelets.IsAsking(node, now))];
+    }
+
     /// <summary>To be called just before a device is asked for a node's power state. Changes nothing.</summary>
     /// <returns>Null if there is no such node.</returns>
     public ReadingStart? BeginReading(DeviceKey device, string target) => _witness.Begin(device, target);

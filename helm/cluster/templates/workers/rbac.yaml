@@ -10,6 +10,7 @@ rules:
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
   - { apiGroups: [""], resources: [nodes/status, pods/status], verbs: [patch] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
+  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
   - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
 {{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $global "namespace" "default") $worker) }}
 rules:

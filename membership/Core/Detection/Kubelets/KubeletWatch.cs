@@ -17,10 +17,16 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
     /// <summary>A machine that shuts down loses its network before its power.</summary>
     private static readonly TimeSpan s_maxShutdown = TimeSpan.FromSeconds(60);
 
+    /// <summary>A kubelet renews its Lease in Kubernetes every 10 s, and may miss one.</summary>
+    private static readonly TimeSpan s_maxRenewal = TimeSpan.FromSeconds(25);
+
     private readonly NodeMap<Watch> _watches = new();
 
     /// <summary>The nodes whose Kubernetes Nodes this daemon last saw cordoned. Their labels may lag behind.</summary>
     public IReadOnlyList<NodeId> Cordoned { get; set; } = [];
+
+    /// <summary>The nodes whose kubelets this daemon can't reach even while they are well. Their Leases answer instead.</summary>
+    public IReadOnlyList<NodeId> Filtered { get; set; } = [];
 
     /// <summary>The silence after which the questions begin. They end within the wait that the node gets anyway.</summary>
     public TimeSpan AskAfter => settings.Timing.Lease / 2;
@@ -51,7 +57,8 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
 
         if (Find(node) is not { } watch || now - watch.CountedAt > Timeout)
         {
-            _watches[node.Id] = watch = new Watch(node.Incarnation, now, turn) { Left = Timeout - AskAfter + turn };
+            TimeSpan wait = Filtered.Contains(node.Id) ? Max(Timeout, s_maxRenewal) : Timeout;
+            _watches[node.Id] = watch = new Watch(node.Incarnation, now, turn) { Left = wait - AskAfter + turn };
         }
 
         TimeSpan passed = now - watch.CountedAt;
@@ -68,6 +75,18 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
 
     /// <summary>The node's daemon is heard.</summary>
     public void Forget(NodeId node) => _watches.Remove(node);
+
+    public bool IsAsking(NodeId node, MonotonicTime now) =>
+        _watches.TryGetValue(node, out Watch? watch) && now - watch.CountedAt <= Timeout;
+
+    /// <summary>The node's kubelet has renewed its Lease in Kubernetes during the present silence.</summary>
+    public void Renewed(NodeId node)
+    {
+        if (_watches.TryGetValue(node, out Watch? watch))
+        {
+            (watch.HasAnswered, watch.Left) = (true, Max(Timeout, s_maxRenewal));
+        }
+    }
 
     public void Answered(KubeletProbe probe, bool isRefusal, MonotonicTime now)
     {

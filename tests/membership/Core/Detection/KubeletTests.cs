@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests;
@@ -128,6 +129,24 @@ public sealed class KubeletTests
         rig.Answers = _ => false;
 
         Assert.InRange(rig.UntilFenced(), 58, 62);
+    }
+
+    [Fact]
+    public void A_kubelet_behind_a_firewall_answers_through_its_Lease_which_is_read_only_in_a_silence()
+    {
+        KubeletRig rig = new() { Answers = _ => false };
+        NodeId[] target = [rig.Nodes.Target.Id];
+        int Readers(NodeId[] renewed) =>
+            rig.Nodes.Cluster.Machines.Sum(each => each.Node.NoteFilteredKubelets(target, renewed, rig.Nodes.Cluster.Now).Count);
+
+        Assert.Equal(0, Readers([]));
+        for (int round = 0; round < 3; round++)
+        {
+            rig.StopDaemon(20);
+            Assert.Equal(1, Readers(target));
+        }
+
+        Assert.InRange(rig.UntilFenced(), 24, 27);
     }
 
     [Fact]
