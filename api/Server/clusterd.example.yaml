@@ -155,7 +155,7 @@ hooks:
 #   caFile: /etc/cluster/kubernetes-ca.crt
 #   tokenFile: /etc/cluster/secrets/kubernetes
 #   nodeNames: { n1: worker-a }   # default: the node's name in lower case
-#   fenceNotReadyAfter: 5m        # default: never
+#   fenceNotReadyAfter: 5m        # default: only if its daemon is down too
 
 logLevel: information         # trace, debug, information (or info), warning, error, critical; 'clusterctl log-level' changes it while the daemon runs
 logFormat: text               # or json: one object per line, with the event's id and its values

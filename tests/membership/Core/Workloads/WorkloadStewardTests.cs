@@ -85,6 +85,24 @@ public sealed class WorkloadStewardTests
         Assert.Empty(After(16, isCurrent: false).Owed);
     }
 
+    [Fact]
+    public void Only_the_next_daemon_removes_the_label_of_a_replacement()
+    {
+        _fencing.Run(0.1);
+        NodeConfigure change = new() { Node = 1, Who = "ann", SetLabels = true };
+        change.Labels.Add(new Label { Key = NodeLabels.Replacing, Value = "1" });
+        change.Labels.Add(new Label { Key = "rack", Value = "a" });
+        _fencing.Driver.Commit(new Command { NodeConfigure = change });
+        _fencing.Run(0.5);
+        Assert.Equal(2, _fencing.State.FindNode("n1")!.Labels.Count);
+
+        MembershipOptions options = new() { Self = new(1), Nodes = [], Nonce = 1, BootId = "b1" };
+        new WorkloadSteward(options, _fencing.State).Tick(_fencing.Driver.Node, _fencing.Driver.Now);
+        _fencing.Run(0.5);
+
+        Assert.Equal("rack", Assert.Single(_fencing.State.FindNode("n1")!.Labels).Key);
+    }
+
     private ReleaseDuty DutyOf(uint node, uint leader = 1, bool isCurrent = true)
     {
         MembershipOptions options = new() { Self = new(node), Nodes = [], Nonce = 1, BootId = "b1", HasWorkload = true };
