@@ -100,6 +100,7 @@ fencing:
   # windowMax: 10             # ... this many nodes are fenced automatically; default: two fifths of the nodes, at least 10
   rebootsMax: 3               # a node that fails again after this many reboots in a row is left off
   stableAfter: 30m            # a node that stays a member for this long starts a new count
+  revokeRemoved: true         # removing a node revokes its certificates
   tries: 1                    # tries for an action within one attempt, unless the device sets it
   probeEvery: 60s             # the interval at which a prober checks each fence path to a node
   # plugIns: /etc/cluster/plugins  # third-party fencing plug-ins, a folder each (docs/developing/plug-ins.md)

@@ -118,6 +118,9 @@ public static class FeatureLevels
     /// <summary>A worker that fails between two pods of its daemon can be fenced, though it has left.</summary>
     public const uint Rollouts = Rollback;
 
+    /// <summary>Certificates can be revoked. Came with the same release.</summary>
+    public const uint Revocations = Rollback;
+
     /// <summary>A service can have conditions, and can be left unmanaged, restarted or extended while it runs.</summary>
     public const uint ServiceCare = Rollback;
 
@@ -172,6 +175,7 @@ public static class FeatureLevels
             or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => Fencing,
         Command.KindOneofCase.NodeStable => Tolerance,
         Command.KindOneofCase.WorkloadDeclare or Command.KindOneofCase.ReleaseReport => Tolerance,
+        Command.KindOneofCase.CertificateRevoke => Revocations,
         Command.KindOneofCase.ArchiveMark => Archive,
         Command.KindOneofCase.HistoryNote => Notes,
         Command.KindOneofCase.GuardExtend => Tolerance,

@@ -218,6 +218,9 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     /// <summary>When this node's certificate for peer links ends to be good; null on plain links.</summary>
     public DateTimeOffset? PeerCertificateNotAfter => _links.CertificateNotAfter;
 
+    /// <summary>The certificates that this node refuses.</summary>
+    public RevocationList Revoked => _links.Revoked;
+
     /// <summary>Messages handed to peer links.</summary>
     public long MessagesSent => _links.MessagesSent;
 

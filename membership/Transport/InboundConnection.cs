@@ -141,6 +141,7 @@ internal sealed class InboundConnection(
         var peer = new LinkPeer(sender.Node, sender.Session, hello.Priority, sender.FeatureLevel, sender.History)
         {
             Key = greeting.Key,
+            Certificate = greeting.Certificate,
         };
         string? refusal = greeting.Mismatch(hello);
         if (refusal is null && options.BeforeAdmission is { } wait)

@@ -22,6 +22,9 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
     /// <summary>The fingerprint of the <see cref="LinkKey"/> that the dialer has proven to hold; null without one.</summary>
     public string? Key { get; private set; }
 
+    /// <summary>The certificate that the dialer has shown; null without one.</summary>
+    public CertificateIdentity? Certificate { get; private set; }
+
     /// <summary>Whether the connection ended before its first byte, or was a probe that needs no answer.</summary>
     public bool IsPortCheck { get; private set; }
 
@@ -91,7 +94,8 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
         if (options.Upgrade is { } upgrade)
         {
             var context = new LinkUpgradeContext(IsDialer: false, remote, RemoteNode: null);
-            (Stream, _disproof) = await upgrade(_link, context, deadline).ConfigureAwait(false);
+            UpgradedStream upgraded = await upgrade(_link, context, deadline).ConfigureAwait(false);
+            (Stream, _disproof, Certificate) = (upgraded.Stream, upgraded.Disproof, upgraded.Certificate);
         }
         else if (options.Key is null && await PeerTls.SpeaksTlsAsync(_link, deadline).ConfigureAwait(false))
         {

@@ -151,7 +151,7 @@ public sealed class LinkListener : IAsyncDisposable
     }
 
     // A process may learn which history it goes by while it runs.
-    private static LinkPeer KeyOf(LinkPeer peer) => peer with { History = 0 };
+    private static LinkPeer KeyOf(LinkPeer peer) => peer with { History = 0, Certificate = null };
 
     /// <summary>A connection's hello was decided about.</summary>
     internal void HelloIsOver() => Interlocked.Decrement(ref _pending);

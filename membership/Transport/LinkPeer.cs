@@ -11,4 +11,7 @@ public readonly record struct LinkPeer(
 {
     /// <summary>The fingerprint of the <see cref="Security.LinkKey"/> that it has proven to hold; null without one.</summary>
     public string? Key { get; init; }
+
+    /// <summary>The certificate that it has shown; null without one.</summary>
+    public Security.CertificateIdentity? Certificate { get; init; }
 }

@@ -7,4 +7,8 @@ namespace Cluster.Transport;
 /// node it means to reach, on the listener for the one that the hello claims, in both cases before anything else counts. Null for an
 /// upgrade that proves nothing.
 /// </param>
-public sealed record UpgradedStream(Stream Stream, Func<uint, string?>? Disproof = null);
+public sealed record UpgradedStream(Stream Stream, Func<uint, string?>? Disproof = null)
+{
+    /// <summary>The certificate that the other end has shown; null without one.</summary>
+    public Security.CertificateIdentity? Certificate { get; init; }
+}

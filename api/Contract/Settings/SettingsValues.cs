@@ -129,6 +129,9 @@ public sealed record FencingValues
     /// <summary>How long a node must stay a member until its earlier reboots no longer count.</summary>
     public uint? StableAfterMs { get; init; }
 
+    /// <summary>Removing a node revokes its certificates, from feature level 13. A new cluster starts with true.</summary>
+    public bool? RevokeRemoved { get; init; }
+
     /// <summary>Number of tries for an action within one attempt, unless the device sets it.</summary>
     public uint? Tries { get; init; }
 

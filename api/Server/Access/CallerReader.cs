@@ -6,6 +6,7 @@ using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Http;
 using Cluster.Client.Processes;
 using Microsoft.AspNetCore.Connections.Features;
+using CertificateIdentity = Cluster.Transport.Security.CertificateIdentity;
 
 namespace Cluster.Api.Server.Access;
 
@@ -66,7 +67,14 @@ internal sealed class CallerReader(ICluster cluster, ApiConfiguration api, Clien
     {
         if (string.IsNullOrEmpty(shown))
         {
-            return authorities.Find(certificate);
+            (string Name, ApiRole Role)? user = authorities.Find(certificate);
+            if (user is not null && cluster.IsRevoked(CertificateIdentity.Of(certificate)))
+            {
+                throw AccessProblems.NotAuthenticated(
+                    $"This certificate of {user.Value.Name} was revoked. Ask an admin for a new one.");
+            }
+
+            return user;
         }
 
         KnownToken token = await TokenAsync(shown, cancellation).ConfigureAwait(false);

@@ -6,6 +6,7 @@ using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
 using Cluster.Runtime.Inspection;
+using Cluster.Transport.Security;
 using Protocol = Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Cluster;
@@ -51,6 +52,12 @@ internal interface ICluster : IClusterHistory
     /// <summary>All events after a position as they are committed.</summary>
     /// <exception cref="EventsGoneException">Events after the position are not retained any more.</exception>
     IAsyncEnumerable<ClusterEvent> WatchAsync(EventPosition after, CancellationToken cancellation);
+
+    /// <summary>Whether this node refuses a certificate. Does not wait for the node's loop.</summary>
+    bool IsRevoked(CertificateIdentity? certificate);
+
+    /// <summary>The revocations in force.</summary>
+    Task<IReadOnlyList<Revocation>> ReadRevocationsAsync(CancellationToken cancellation);
 
     /// <summary>The join tokens, by id.</summary>
     Task<IReadOnlyList<KnownToken>> ReadTokensAsync(CancellationToken cancellation);

@@ -12,6 +12,7 @@ using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
 using Cluster.Runtime.Inspection;
+using Cluster.Transport.Security;
 using NodeGuard = Cluster.Api.Server.Fencing.NodeGuard;
 using Protocol = Cluster.Membership.Protocol;
 
@@ -219,6 +220,13 @@ internal sealed partial class RuntimeCluster(
     /// <inheritdoc/>
     public Task<IReadOnlyList<KnownToken>> ReadTokensAsync(CancellationToken cancellation) =>
         OnLoopAsync<IReadOnlyList<KnownToken>>((node, state, _) => [.. state.Tokens.Select(KnownToken.Of)], cancellation);
+
+    /// <inheritdoc/>
+    public bool IsRevoked(CertificateIdentity? certificate) => runtime.Revoked.Covers(certificate);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<Revocation>> ReadRevocationsAsync(CancellationToken cancellation) =>
+        OnLoopAsync((_, state, _) => state.Revocations, cancellation);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<JoinPeer>> ReadFoundersAsync(CancellationToken cancellation) => OnLoopAsync<IReadOnlyList<JoinPeer>>(

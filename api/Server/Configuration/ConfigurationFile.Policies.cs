@@ -77,7 +77,7 @@ internal static partial class ConfigurationFile
             SettingKind.Duration => map.Duration(row.Name),
             SettingKind.Count => map.Number(row.Name, 1, int.MaxValue),
             SettingKind.Ratio => map.Ratio(row.Name),
-            SettingKind.Flag => map.Flag(row.Name, otherwise: false),
+            SettingKind.Flag => map.Flag(row.Name, otherwise: (bool)row.Get(defaults)),
             SettingKind.Word =>
                 map.Word(row.Name, row.Words.OrderBy(each => each.Word, StringComparer.Ordinal).ToDictionary(each => each.Word))
                     ?.Value,
@@ -155,7 +155,8 @@ internal static partial class ConfigurationFile
 
     private static FencePolicy ReadPolicy(YamlMap map, List<NodeEntry> nodes)
     {
-        FencePolicy policy = ReadRows(map, SettingTable.Fencing, ClusterSettings.Default, nodes).Fencing;
+        ClusterSettings initial = new() { Fencing = new FencePolicy { RevokeRemoved = true } };
+        FencePolicy policy = ReadRows(map, SettingTable.Fencing, initial, nodes).Fencing;
         if (policy.RetryMax < policy.RetryMin)
         {
             map.Error("retryMax", "is less than retryMin; make it at least as long");

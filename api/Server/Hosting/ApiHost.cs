@@ -138,6 +138,7 @@ internal static class ApiHost
         app.MapServices();
         app.MapJoining();
         app.MapTokens();
+        app.MapRevocations();
         app.MapCaller();
         app.MapSettings();
         app.MapFencing();

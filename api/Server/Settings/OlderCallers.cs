@@ -10,7 +10,7 @@ namespace Cluster.Api.Server.Settings;
 internal static class OlderCallers
 {
     private static readonly string[] s_keysOfLevel12 = ["timing.toleranceMs", "fencing.rebootsMax", "fencing.stableAfterMs"];
-    private static readonly string[] s_keysOfLevel13 = ["groups.killAfterMs"];
+    private static readonly string[] s_keysOfLevel13 = ["groups.killAfterMs", "fencing.revokeRemoved"];
 
     /// <summary>The document as the caller can read it.</summary>
     public static SettingsDocument Fit(SettingsDocument document, IHeaderDictionary headers) =>

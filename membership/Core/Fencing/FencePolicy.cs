@@ -55,6 +55,9 @@ public sealed record FencePolicy
     /// <summary>How long an incarnation must last until the reboots before it no longer count.</summary>
     public TimeSpan StableAfter { get; init; } = TimeSpan.FromMinutes(30);
 
+    /// <summary>Removing a node revokes its certificates. A new cluster stores true.</summary>
+    public bool RevokeRemoved { get; init; }
+
     /// <summary>How often an action is tried within one attempt, where the device does not say.</summary>
     public int Tries { get; init; } = 1;
 

@@ -106,6 +106,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.NodeConfigure => _nodeList.Configure(command.NodeConfigure),
         Command.KindOneofCase.TokenIssue => _tokens.Issue(command.TokenIssue),
         Command.KindOneofCase.TokenRevoke => _tokens.Revoke(command.TokenRevoke),
+        Command.KindOneofCase.CertificateRevoke => _revocations.Revoke(command.CertificateRevoke),
         Command.KindOneofCase.FenceOpen => _fenceRequests.Open(command.FenceOpen),
         Command.KindOneofCase.FenceAttemptStart => _attempts.Start(command.FenceAttemptStart),
         Command.KindOneofCase.FenceAttemptEnd => _attempts.End(command.FenceAttemptEnd),

@@ -29,6 +29,9 @@ public sealed partial class ClusterState
     /// <summary>The tokens, ordered by their names.</summary>
     public IReadOnlyCollection<TokenRecord> Tokens => _tokens.All;
 
+    /// <summary>The revocations in force, oldest first. A change makes a new list, so any thread may keep this one.</summary>
+    public IReadOnlyList<Revocation> Revocations => _revocations.InForce;
+
     /// <summary>The last mark of the archive; null while there is none. Read it only.</summary>
     public ArchiveMark? Archive => _archive.Mark;
 

@@ -52,6 +52,7 @@ public sealed partial class ClusterState
     private readonly NodeJoins _nodeJoins;
     private readonly NodeDepartures _nodeDepartures;
     private readonly NodeListChanges _nodeList;
+    private readonly RevocationTable _revocations;
     private readonly NodeRestarts _restarts;
     private readonly NodeSuspicions _suspicions;
     private readonly DrillHost _drills;
@@ -109,7 +110,8 @@ public sealed partial class ClusterState
         _nodeDepartures = new NodeDepartures(
             _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests, Gate, Shutdown);
         _suspicions = new NodeSuspicions(_context, _nodes, _generations);
-        _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
+        _revocations = new RevocationTable(_context, _settings, _tokens, _nodes, _voters, _quorum);
+        _nodeList = new(_context, _settings, _tokens, _revocations, _nodes, _voters, _ledger, _devices.Trust, _groups);
         _restarts = new NodeRestarts(
             _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);
         ServiceClaims claims = new(_context, _settings, _groups, _generations, _groupJoins, Gate, _runningFences, _fenceRequests);

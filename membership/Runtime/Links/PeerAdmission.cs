@@ -20,6 +20,9 @@ internal sealed class PeerAdmission(PeerTable table)
         set => Volatile.Write(ref _featureFloor, value);
     }
 
+    /// <summary>Asked here too, because the key of a peer's datagrams outlasts the connection that brought it.</summary>
+    public RevocationKeeper? Revocations { get; init; }
+
     /// <summary>Told by which founding and why, when a peer shows that the cluster was founded anew without this node; must not wait.</summary>
     public Action<Founding, string>? Overtaken { get; set; }
 
@@ -51,6 +54,11 @@ internal sealed class PeerAdmission(PeerTable table)
         if (table.RefusalOf(peer.Node) is { } refusal)
         {
             return refusal;
+        }
+
+        if (Revocations?.Current.Covers(peer.Certificate) == true)
+        {
+            return $"the certificate of node {peer.Node} was revoked; give it a new one from 'clusterctl pki issue'";
         }
 
         LinkHistory own = History;

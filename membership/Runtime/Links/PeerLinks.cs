@@ -31,6 +31,8 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly PulseHub _pulse;
     private readonly PeerLinkNews _news;
     private readonly PeerCredentials? _credentials;
+    private readonly PeerTls? _tls;
+    private readonly RevocationKeeper _revocations;
     private readonly BackgroundWork _background;
     private readonly LoopbackCheck _loopback;
     private readonly NodePeer _own;
@@ -39,6 +41,7 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly IDisposable _ownNames;
     private readonly List<PeerLink> _unflushed = [];
     private long _pathsChosenAtMs;
+    private MonotonicTime _saveAgainAt = MonotonicTime.DistantPast;
     private volatile NodePeer[] _listed = [];
     private TimeSpan _heartbeat;
     private volatile bool _isListed;
@@ -59,7 +62,10 @@ internal sealed class PeerLinks : IAsyncDisposable
             : null;
         _table = new PeerTable(options.Self, Make);
         Idle = new IdleLinks(_table, options.MaxMeshNodes, options.LinkIdleAfter);
-        _admission = new PeerAdmission(_table);
+        _revocations = new RevocationKeeper(options.DataDirectory, options.MemberSocketPath);
+        _admission = new PeerAdmission(_table) { Revocations = _revocations };
+        _tls = _credentials is null ? null : new PeerTls(_credentials, _table.NameOf, IsFree);
+        _tls?.Revoke(Revoked);
         _options = new LinkOptions
         {
             Identity = new LinkIdentity
@@ -77,7 +83,7 @@ internal sealed class PeerLinks : IAsyncDisposable
             MaxBackoff = TimeSpan.FromMilliseconds(200),
             ReaderThreads = MaxReaderThreads,
             ExpectedHellos = () => 2 * _table.All.Length,
-            Upgrade = _credentials is null ? null : new PeerTls(_credentials, _table.NameOf, IsFree).UpgradeAsync,
+            Upgrade = _tls is null ? null : _tls.UpgradeAsync,
             History = () => _admission.History.Value,
             Admission = _admission.RefusalOf,
         };
@@ -163,6 +169,9 @@ internal sealed class PeerLinks : IAsyncDisposable
     /// <summary>When this node's certificate for peer links ends to be good; null on plain links.</summary>
     public DateTimeOffset? CertificateNotAfter => _credentials?.NotAfter;
 
+    /// <summary>The certificates that this node refuses.</summary>
+    public RevocationList Revoked => _revocations.Current;
+
     /// <summary>Messages handed to links.</summary>
     public long MessagesSent => _table.All.Sum(static peer => Volatile.Read(ref peer.SentCount));
 
@@ -244,7 +253,19 @@ internal sealed class PeerLinks : IAsyncDisposable
     /// </summary>
     public void Observe(ClusterState state, NodeEffects effects, MonotonicTime now)
     {
-        if (_admission.Observe(state, effects, now))
+        bool hasChanged = _revocations.Observe(state.Revocations, isQuorate: !_lacksQuorum);
+        if (hasChanged || (_revocations.HasFailed && now >= _saveAgainAt))
+        {
+            _saveAgainAt = now + TimeSpan.FromSeconds(10);
+            _tls?.Revoke(Revoked);
+            _background.Run("saving the list of revoked certificates", () =>
+            {
+                _revocations.Save();
+                return Task.CompletedTask;
+            });
+        }
+
+        if (_admission.Observe(state, effects, now) || (hasChanged && state.Revocations.Count > 0))
         {
             EndRefused();
         }

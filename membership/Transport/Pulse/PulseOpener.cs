@@ -24,7 +24,7 @@ internal sealed class PulseOpener
 
     public ulong Id { get; }
 
-    public LinkPeer Owner { get; }
+    public LinkPeer Owner { get; set; }
 
     /// <summary>Opens a datagram.</summary>
     /// <param name="head">Its head, read.</param>

@@ -52,8 +52,10 @@ public sealed class PulsePeer : IDisposable
 
         lock (_gate)
         {
-            if (_opener?.Id == offer.Id || _former?.Id == offer.Id)
+            if ((_opener?.Id == offer.Id ? _opener : _former) is { } known && known.Id == offer.Id)
             {
+                // Revoking a certificate that the peer no longer uses must not end its heartbeats.
+                known.Owner = known.Owner with { Certificate = owner.Certificate };
                 return true;
             }
 

@@ -15,7 +15,7 @@ public sealed class CertificateAuthority : IDisposable
     /// <summary>How long a node's certificate is good for, unless told otherwise: a year.</summary>
     public const int DefaultNodeDays = 365;
 
-    /// <summary>How long a user's certificate is good for, unless told otherwise: thirty days. Nothing else ends it but a new CA.</summary>
+    /// <summary>How long a user's certificate is good for, unless told otherwise: thirty days.</summary>
     public const int DefaultUserDays = 30;
 
     /// <summary>The longest time a certificate may be good for: a hundred years.</summary>
@@ -38,6 +38,9 @@ public sealed class CertificateAuthority : IDisposable
 
     /// <summary>The certificate with its key.</summary>
     public X509Certificate2 Certificate { get; }
+
+    /// <summary>How long before its issue a certificate becomes valid.</summary>
+    internal static TimeSpan Backdating => s_clockDifference;
 
     /// <summary>Draws a key and signs a certificate for it with itself.</summary>
     /// <exception cref="CertificateException">The id or the days can't be used.</exception>
@@ -144,6 +147,31 @@ public sealed class CertificateAuthority : IDisposable
 
         using X509Certificate2 certificate = Certify(key, node, hosts, days, now);
         return certificate.ExportCertificatePem() + "\n";
+    }
+
+    /// <summary>Signs the name, hosts and key of a node's certificate anew. It may have expired.</summary>
+    /// <returns>The new certificate in PEM.</returns>
+    /// <exception cref="CertificateException">It is no node's certificate of this CA, or the CA does not outlast it.</exception>
+    public string Renew(X509Certificate2 old, int days, DateTimeOffset now)
+    {
+        X509Certificate2Collection own = [Certificate];
+        DateTimeOffset then = new DateTimeOffset(old.NotBefore) + s_clockDifference;
+        if (PeerCertificateCheck.Refusal(old, null, own, new PeerName(ClusterId, null), ServerUsage, then) is { } refusal)
+        {
+            throw new CertificateException($"the certificate can't be renewed: {refusal}; check --ca");
+        }
+
+        SubjectNames names = SubjectNames.Of(old);
+        string node = names.Peer!.Node!;
+        CheckIssue(node, days, now);
+        if (Certificate.NotAfter <= old.NotAfter)
+        {
+            throw new CertificateException(
+                $"the CA expires at {CertificateTime.Of(Certificate.NotAfter)}, and no certificate outlasts it; replace the CA");
+        }
+
+        using X509Certificate2 renewed = Certify(old.PublicKey, node, names.Hosts, days, now);
+        return renewed.ExportCertificatePem() + "\n";
     }
 
     private void CheckIssue(string node, int days, DateTimeOffset now)

@@ -5,8 +5,8 @@ namespace Cluster.Transport.Security;
 
 /// <summary>
 /// Whether a certificate proves a node of this cluster: signed by the cluster's CA and by no other (the system's CAs do not count),
-/// good now, meant for this end of TLS, and bearing the right name. Nothing is fetched from a network; nothing is revoked except by
-/// replacing the CA.
+/// good now, meant for this end of TLS, and bearing the right name. Nothing is fetched from a network. Callers consult the
+/// <see cref="RevocationList"/> themselves.
 /// </summary>
 internal static class PeerCertificateCheck
 {

@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
@@ -17,6 +19,8 @@ public sealed class PeerTls
     private readonly PeerCredentials _credentials;
     private readonly Func<uint, string?> _nameOf;
     private readonly Func<string, bool>? _isFree;
+    private readonly ConditionalWeakTable<Socket, CertificateIdentity> _connections = [];
+    private volatile RevocationList _revoked = RevocationList.Empty;
 
     /// <summary>Makes the upgrade for both ends of a node's links.</summary>
     /// <param name="credentials">The node's own.</param>
@@ -30,6 +34,19 @@ public sealed class PeerTls
         _isFree = isFree;
         _credentials = credentials;
         _nameOf = nameOf;
+    }
+
+    /// <summary>Refuses these certificates from now on, and ends the connections that were made with them. Never waits.</summary>
+    public void Revoke(RevocationList revoked)
+    {
+        _revoked = revoked;
+        foreach ((Socket socket, CertificateIdentity certificate) in _connections)
+        {
+            if (revoked.Covers(certificate))
+            {
+                Sever(socket);
+            }
+        }
     }
 
     /// <summary>To be given as <see cref="LinkOptions.Upgrade"/>.</summary>
@@ -61,7 +78,7 @@ public sealed class PeerTls
                 $"{Innermost(e)}; is peerTls configured there as it is here? See the log of the other end", e);
         }
 
-        return new UpgradedStream(tls, remote => Disproof(presented, remote, CertificateAuthority.ServerUsage));
+        return Track(stream, tls, presented, CertificateAuthority.ServerUsage);
     }
 
     [SuppressMessage("Security", "CA5359", Justification = "UpgradedStream.Disproof validates, in words that both ends learn")]
@@ -94,7 +111,7 @@ public sealed class PeerTls
             throw new TlsHandshakeException(Innermost(e), e);
         }
 
-        return new UpgradedStream(tls, remote => Disproof(presented, remote, CertificateAuthority.ClientUsage));
+        return Track(stream, tls, presented, CertificateAuthority.ClientUsage);
     }
 
     /// <summary>Whether a connection begins as TLS does, without taking anything from it.</summary>
@@ -104,6 +121,20 @@ public sealed class PeerTls
         byte[] first = new byte[2];
         int count = await stream.PeekAsync(first, cancellation).ConfigureAwait(false);
         return count > 0 && first[0] == TlsHandshake && (count == 1 || first[1] == 3);
+    }
+
+    /// <summary>A connection is noted before it is judged, so that no revocation falls between the two.</summary>
+    private UpgradedStream Track(Stream inner, SslStream tls, Presented presented, string usage)
+    {
+        CertificateIdentity? identity = CertificateIdentity.Of(presented.Certificate);
+        if (identity is not null && inner is NetworkStream link)
+        {
+            _connections.AddOrUpdate(link.Socket, identity);
+        }
+
+        string? Judge(uint remote) => Disproof(presented, remote, usage)
+            ?? (_revoked.Covers(identity) ? TlsRefusalText.BadCertificate(TlsRefusalText.Revoked) : null);
+        return new UpgradedStream(tls, Judge) { Certificate = identity };
     }
 
     private string? Disproof(Presented presented, uint node, string usage)
@@ -126,6 +157,19 @@ public sealed class PeerTls
     {
         string name = SubjectNames.Of(certificate).Peer!.Node!;
         return _isFree!(name) ? null : $"it is that of {name}, which is known here under an id other than {node}; a node keeps its id";
+    }
+
+    /// <summary>The socket's owner sees the connection end, and closes it.</summary>
+    private static void Sever(Socket socket)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // It has ended already.
+        }
     }
 
     private static string Innermost(Exception e) => Printable.Of(e.GetBaseException().Message);

@@ -11,6 +11,8 @@ internal static class TlsRefusalText
 
     public const string NoCertificate = "no certificate was presented; configure peerTls with one of this cluster's CA";
 
+    public const string Revoked = "it was revoked; give the node a new one from 'clusterctl pki issue'";
+
     public static string BadCertificate(string reason) => $"the certificate is not accepted: {reason}";
 
     public static bool Matches(string refusal) =>

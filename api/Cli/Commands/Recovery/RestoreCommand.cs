@@ -75,6 +75,8 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
             $"Cluster {cluster} will be restored to its state at {backup.Head.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC; all later changes are lost. You confirm that none of its data folders can be recovered, "
             + (after == 0 ? "that it was not restored since (otherwise give the last recovery number with --after)" : $"that {after} is the last recovery number that was used")
             + (stopped.Length == 0 ? "." : $", and that no process of the old cluster still runs on {string.Join(", ", stopped)}: their locks will be released.");
+        string revived = RevivedAccess.Warning(BackupContents.Parse(backup.State), DateTimeOffset.UtcNow);
+        await console.Error.WriteLineAsync(Words.Safe(revived)).ConfigureAwait(false);
         await TypedConfirmation.AskAsync(console, cluster, warning, OfflineGuard.IsConfirmed(result.GetValue(_yes), cluster), cancellation, "the cluster's name").ConfigureAwait(false);
         Restoration made = FreshFolder.Make(result.GetRequiredValue(_directory), backup, new RestoreOptions
         {

@@ -26,6 +26,7 @@ internal static class RequiredInputs
         [typeof(NodeChangeRequest)] = ["who"],
         [typeof(NodeLeaveRequest)] = ["who"],
         [typeof(NodeSwitchRequest)] = ["who"],
+        [typeof(RevocationRequest)] = ["who"],
         [typeof(ServiceOrderRequest)] = ["who"],
         [typeof(ServiceRequest)] = ["who", "service"],
         [typeof(ServiceSpec)] = ["resources"],

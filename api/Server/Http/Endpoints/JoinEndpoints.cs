@@ -57,6 +57,12 @@ internal static class JoinEndpoints
 
         // Signed first and handed out last: a request that can't be signed must neither list the node nor use the token up.
         string? certificate = body.CertificateRequest is { } wanted && material.CanSign ? Usable(() => material.Sign(wanted, name, Hosts(add.Addresses))) : null;
+        if ((body.Token is null ? body.Certificate : certificate) is { } pem && CertificateIdentity.OfPem(pem) is { } identity)
+        {
+            // The state decides whether it is revoked, because this node may be behind.
+            (add.CertificateKey, add.CertificateIssuedUnixS) = (identity.Key, identity.IssuedAt);
+        }
+
         await writer.SubmitAsync($"Admitting node {name}", new Command { NodeAdd = add }, cancellation).ConfigureAwait(false);
         ClusterDocument after = await writer.After.ReadAsync(cancellation).ConfigureAwait(false);
         IReadOnlyList<NodeDocument> nodes = after.Nodes;

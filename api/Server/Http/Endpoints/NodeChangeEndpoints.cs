@@ -279,7 +279,14 @@ internal static class NodeChangeEndpoints
 
         UpgradeEndpoints.RequireHoldWithout(node, await cluster.ReadAsync(cancellation).ConfigureAwait(false));
         var remove = new NodeRemove { Node = node.Id, Who = remover, BasedOn = NodeTag.Asked(request, node.Url) };
+        remove.Revokes =
+            (await cluster.ReadSettingsAsync(cancellation).ConfigureAwait(false)).Settings.Values.Fencing.RevokeRemoved;
         await SubmitAsync($"Removing {node.Name}", node.Name, new Command { NodeRemove = remove }, remove.BasedOn, cluster, writer, cancellation).ConfigureAwait(false);
+        if (remove.Revokes)
+        {
+            await RevocationEndpoints.PassSecondAsync(writer, cancellation).ConfigureAwait(false);
+        }
+
         return TypedResults.Ok(node);
     }
 }

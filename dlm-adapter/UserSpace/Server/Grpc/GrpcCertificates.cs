@@ -18,6 +18,7 @@ internal sealed class GrpcCertificates
     private const long LogPauseMs = 10_000;
 
     private readonly ServerCertificate _files;
+    private readonly GrpcRevocations _revocations;
     private readonly ILogger _logger;
 
     // Building a chain costs more than all the rest of a renewal.
@@ -25,8 +26,9 @@ internal sealed class GrpcCertificates
     private long _logAgainAt;
 
     /// <exception cref="IOException">The files can't be used.</exception>
-    public GrpcCertificates(PeerTlsFiles files, ILogger logger)
+    public GrpcCertificates(PeerTlsFiles files, GrpcRevocations revocations, ILogger logger)
     {
+        _revocations = revocations;
         _logger = logger;
         try
         {
@@ -43,7 +45,7 @@ internal sealed class GrpcCertificates
     }
 
     /// <summary>Why a certificate for which <see cref="NameOf"/> finds no name is refused.</summary>
-    public static string Refusal => $"its certificate is missing, expired, of another CA or of another role; {Remedy}";
+    public static string Refusal => $"its certificate is missing, expired, revoked, of another CA or of another role; {Remedy}";
 
     /// <summary>The handshake of a new connection. A client without a valid certificate does not get as far as HTTP.</summary>
     public SslServerAuthenticationOptions HandshakeWith(EndPoint? address)
@@ -64,7 +66,8 @@ internal sealed class GrpcCertificates
 
         if (!_verdicts.TryGetValue(certificate, out Verdict? verdict) || Environment.TickCount64 >= verdict.Until)
         {
-            UserName? user = UserName.Of(certificate, _files.Authorities, DateTimeOffset.UtcNow);
+            UserName? user =
+                _revocations.Covers(certificate) ? null : UserName.Of(certificate, _files.Authorities, DateTimeOffset.UtcNow);
             verdict = new Verdict(user is { Role: Role } ? user.ToString() : null, Environment.TickCount64 + VerdictLastsMs);
             _verdicts.AddOrUpdate(certificate, verdict);
         }

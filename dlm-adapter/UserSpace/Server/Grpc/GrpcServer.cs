@@ -29,6 +29,7 @@ internal sealed class GrpcServer : IAsyncDisposable
     private readonly ClientLimits _limits;
     private readonly ILogger _logger;
     private readonly GrpcCertificates? _certificates;
+    private readonly GrpcRevocations _revocations;
     private readonly GrpcCalls _calls;
     private readonly WebApplication _app;
     private readonly CancellationTokenSource _stop = new();
@@ -37,8 +38,9 @@ internal sealed class GrpcServer : IAsyncDisposable
     private GrpcServer(LockdSettings lockd, Reception reception, RemoteAdmission admission, ClientLimits limits, ILogger logger)
     {
         (_lockd, _settings, _limits, _logger) = (lockd, lockd.Grpc!, limits, logger);
+        _revocations = new GrpcRevocations(lockd.MemberSocket, logger);
         _certificates = _settings.Listen is null ? null : new GrpcCertificates(
-            _settings.Tls ?? throw new ArgumentException("gRPC by TCP needs mutual TLS; name its files"), logger);
+            _settings.Tls ?? throw new ArgumentException("gRPC by TCP needs mutual TLS; name its files"), _revocations, logger);
         _calls = new GrpcCalls(reception, admission, limits.Queues, _settings.Timeout, logger, _stop.Token);
 
         // Empty: neither the environment nor a file that lies about can add a listener.
@@ -123,7 +125,7 @@ internal sealed class GrpcServer : IAsyncDisposable
             options.Listen(address, listen => Serve(listen, KeepAlive).UseHttps(new TlsHandshakeCallbackOptions
             {
                 OnConnection = context => ValueTask.FromResult(_certificates!.HandshakeWith(context.Connection.RemoteEndPoint)),
-            }).Use(Share));
+            }).Use(Share).Use(next => connection => _revocations.ServeAsync(connection, next)));
         }
     }
 

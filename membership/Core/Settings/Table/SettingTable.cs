@@ -144,6 +144,10 @@ public static class SettingTable
             v => v.StableAfter, (v, x) => v with { StableAfter = x }, f => f.StableAfterMs, (f, x) => f.StableAfterMs = x)
             with { IsPositive = true, Min = 1000, Max = DayMs, Level = FeatureLevels.Tolerance },
 
+        // No level, like the tolerance. The state never acts on it: a removal says itself whether it revokes.
+        s_fencing.Row("revokeRemoved", "revocation of removed nodes",
+            v => v.RevokeRemoved, (v, x) => v with { RevokeRemoved = x }, f => f.RevokeRemoved, (f, x) => f.RevokeRemoved = x),
+
         s_groups.Row("ackDeadline", "acknowledgement deadline",
             v => v.AckDeadline, (v, x) => v with { AckDeadline = x }, f => f.AckDeadlineMs, (f, x) => f.AckDeadlineMs = x)
             with { Rule = (s, _) => SettingsRules.AckDeadline(s) },

@@ -8,6 +8,7 @@ internal sealed class NodeListChanges(
     StateContext context,
     SettingsTable settings,
     TokenTable tokens,
+    RevocationTable revocations,
     NodeTable nodes,
     VoterTable voters,
     FenceLedger ledger,
@@ -19,6 +20,11 @@ internal sealed class NodeListChanges(
         if (FaultOf(add) is { } fault)
         {
             return context.Refused(OutcomeCode.Malformed, fault);
+        }
+
+        if (revocations.Refuse(add) is { } revoked)
+        {
+            return revoked;
         }
 
         if (nodes.Find(add.Name) is { } named)
@@ -39,6 +45,7 @@ internal sealed class NodeListChanges(
                 tokens.Use(add.Token);
             }
 
+            revocations.Admitted(add);
             return context.Accepted(named.Id.Value);
         }
 
@@ -86,6 +93,7 @@ internal sealed class NodeListChanges(
         }
 
         nodes.Add(id, add);
+        revocations.Admitted(add);
         return context.Accepted(id.Value);
     }
 
@@ -141,6 +149,7 @@ internal sealed class NodeListChanges(
 
         trust.Forgive(node);
         nodes.Remove(node, remove.Who);
+        revocations.Removed(node.Name, remove);
         return context.Accepted();
     }
 

@@ -63,6 +63,7 @@ public sealed partial class ClusterState
         _voters.Restore(saved, configuration);
         _assembly.Restore(saved);
         _tokens.Restore(saved);
+        _revocations.Restore(saved);
         _holds.Restore(saved);
         Drills.Restore(saved.Nodes);
         _settings.Restore(saved.Settings);
@@ -101,6 +102,7 @@ public sealed partial class ClusterState
     {
         SavedState tail = _groups.Forgotten.Save();
         _services.Save(tail);
+        _revocations.Save(tail);
         int tailBytes = tail.CalculateSize();
         byte[] all = new byte[pieces.Sum(piece => (long)piece.Length) + Events.SavedBytes + tailBytes];
         int at = 0;
