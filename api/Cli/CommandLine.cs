@@ -70,6 +70,7 @@ internal static class CommandLine
             new LogLevelCommand(common, console).Build(),
             new WalCommand(common, console).Build(),
             new PkiCommand(common, console).Build(),
+            new RenewAllCommand(common, console).BuildStep(),
             new DiskCommand(common, console).Build(),
             new ImportCommand(common, console).Build(),
             new KubernetesCommand(console).Build(),

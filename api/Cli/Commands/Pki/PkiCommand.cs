@@ -3,7 +3,7 @@ using Cluster.Transport.Security;
 
 namespace Cluster.Api.Cli.Commands.Pki;
 
-/// <summary><c>clusterctl pki</c>: the certificates with which daemons know each other. Works on files; needs no daemon.</summary>
+/// <summary><c>clusterctl pki</c>: the certificates with which daemons know each other.</summary>
 internal sealed class PkiCommand(CommonOptions common, CliConsole console)
 {
     private readonly Option<string> _clusterId = new("--cluster-id")
@@ -35,7 +35,10 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         Init(),
         Issue(),
         Renew(),
+        new RenewAllCommand(common, console).Build(),
         User(),
+        new RevokeCommand(common, console).Build(),
+        new RevokeCommand(common, console).BuildList(),
         Show(),
     };
 
@@ -121,7 +124,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         role.AcceptOnlyFromAmong("viewer", "operator", "admin", "lock");
         Option<string> folder = Folder();
         DurationOption days = Days(CertificateAuthority.DefaultUserDays);
-        var command = new Command("user", "Create a user's certificate and key for the API over TLS. It is valid until it expires; only replacing the CA revokes it.")
+        var command = new Command("user", "Create a user's certificate and key for the API over TLS. It is valid until it expires or is revoked.")
         {
             name, role, _ca, folder, days,
         };
@@ -172,7 +175,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         HelpName = "DIR",
     };
 
-    private static DurationOption Days(int otherwise) => new("--days")
+    internal static DurationOption Days(int otherwise) => new("--days")
     {
         Description = "Validity in days.",
         Unit = TimeSpan.FromDays(1),
