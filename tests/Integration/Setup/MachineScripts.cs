@@ -40,7 +40,7 @@ internal static class MachineScripts
         if [[ $command == "clusterctl install "* ]]; then
           there "$command --root $MACHINE && systemctl enable clusterd lockd"
           "$MACHINE/power-switch" set power 1
-        elif [[ $command == "clusterctl share-step" ]]; then
+        elif [[ $command == "clusterctl share-step" || $command == "clusterctl renew-step" ]]; then
           there "$command --root $MACHINE"
         else
           there "$command"

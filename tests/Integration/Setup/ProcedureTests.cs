@@ -37,6 +37,32 @@ public sealed class ProcedureTests(DebianPackage package)
         AssertNoneWasFenced(cluster);
     }
 
+    /// <summary>docs/operating/certificates.md</summary>
+    [Fact]
+    public async Task All_certificates_are_renewed_and_old_keys_revoked_while_a_lock_is_held()
+    {
+        await using ManualCluster cluster = await ManualCluster.InstallAsync(package);
+        await cluster.TokenAsync();
+        await using LockdClient client = await LockdClient.ConnectAsync(cluster.Machines.LockdSocket(1), "default");
+        await using HeldLock held = await client.LockAsync("volume", LockMode.EX);
+        const string Renew = "clusterctl pki renew-all --ca ca --ssh root@n1 --ssh root@n2 --ssh root@n3 --within 400 --days 500";
+        const string Ask = "curl -si --cacert ca/ca.crt --cert eve/eve.crt --key eve/eve.key https://10.0.0.1:7200/v1/tokens";
+
+        await cluster.ExpectAsync(1, Renew, "n1 renewed", "n2 renewed", "n3 renewed");
+        await cluster.ExpectAsync(1, Renew, "n1 unchanged", "n2 unchanged", "n3 unchanged");
+        await cluster.ExpectAsync(1, $"clusterctl pki user eve --role admin --ca ca --out eve; {Ask}", @"HTTP/\S+ 200");
+        await cluster.ExpectAsync(1, $"clusterctl pki revoke --user eve --yes; {Ask}", @"HTTP/\S+ 401", "was revoked");
+        await cluster.RunAsync(1, """
+            cp /etc/cluster/pki/n1.crt . && clusterctl pki renew n1.crt --ca ca --out new
+            mv new/n1.crt new/n1.key /etc/cluster/pki
+            sleep 2; clusterctl pki revoke n1.crt --yes; sleep 5
+            """);
+
+        await cluster.HealthyAsync();
+        Assert.False(held.Lost.IsCancellationRequested);
+        AssertNoneWasFenced(cluster);
+    }
+
     /// <summary>docs/operating/network.md; the BMCs' network serves as the second one.</summary>
     [Fact]
     public async Task A_running_cluster_gets_a_second_network()

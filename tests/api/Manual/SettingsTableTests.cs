@@ -48,6 +48,7 @@ public sealed class SettingsTableTests
         {
             Timing = ClusterSettings.InitialTimingOf(profile)!,
             Groups = new GroupPolicy { KillAfter = GroupPolicy.InitialKillAfter },
+            Fencing = new FencePolicy { RevokeRemoved = true },
         };
         JsonNode? value = JsonSerializer.SerializeToNode(
             SettingsMap.Values(settings, profile, new NodeNumbers([])), ApiJson.Default.SettingsValues)![section]![setting];

@@ -25,7 +25,7 @@ public sealed class OpenApiTests
             "/v1/fencing/operations", "/v1/fencing/operations/{id}", "/v1/fencing/operations/{id}/override", "/v1/fencing/readiness", "/v1/fencing/topology", "/v1/groups", "/v1/groups/{name}", "/v1/groups/{name}/members", "/v1/history", "/v1/history/check", "/v1/join", "/v1/links", "/v1/locks", "/v1/locks/{space}", "/v1/locks/{space}/orphans", "/v1/locks/{space}/resources", "/v1/locks/{space}/sessions", "/v1/locks/{space}/waits", "/v1/log-level", "/v1/me", "/v1/nodes", "/v1/nodes/{name}",
             "/v1/nodes/{name}/confirm-fenced", "/v1/nodes/{name}/drain", "/v1/nodes/{name}/fence", "/v1/nodes/{name}/fence-drill", "/v1/nodes/{name}/fence-plan", "/v1/nodes/{name}/leave", "/v1/nodes/{name}/maintenance",
             "/v1/nodes/{name}/report", "/v1/nodes/{name}/unfence",
-            "/v1/quorum", "/v1/quorum/assemble", "/v1/quorum/simulate",
+            "/v1/quorum", "/v1/quorum/assemble", "/v1/quorum/simulate", "/v1/revocations",
             "/v1/services", "/v1/services/{name}", "/v1/services/{name}/manage", "/v1/services/{name}/move",
             "/v1/services/{name}/report", "/v1/services/{name}/restart", "/v1/services/{name}/start", "/v1/services/{name}/stop",
             "/v1/services/{name}/unmanage",

@@ -28,6 +28,7 @@ public sealed class RoleTests
         "PUT /v1/services/{name}", "DELETE /v1/services/{name}", "PUT /v1/services/{name}/report",
         "POST /v1/nodes", "PATCH /v1/nodes/{name}", "DELETE /v1/nodes/{name}", "PATCH /v1/settings", "PUT /v1/fencing/devices/{name}", "DELETE /v1/fencing/devices/{name}",
         "PUT /v1/fencing/topology", "GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{id}", "GET /v1/backup",
+        "GET /v1/revocations", "POST /v1/revocations",
         "GET /v1/nodes/{name}/report",
     ];
 

@@ -64,6 +64,7 @@ internal sealed partial class FakeCluster
             IdempotencyKeys = { _saved.IdempotencyKeys },
             RemovedNodes = { _saved.RemovedNodes },
             Services = { _saved.Services },
+            Revocations = { _saved.Revocations },
             Groups = { _saved.Groups },
         };
         ClusterState state = new([new ConfiguredNode(new NodeId(1), "n1")]) { IsCopy = true, Engine = Engine.Traits() };

@@ -39,6 +39,7 @@ internal sealed partial class FakeCluster
         Tokens = Tokens.Select(token => token with { SecretSha256 = default }),
         Devices = Devices.Values.Select(device => $"{device.Version} {device.Config}"),
         Services = _saved.Services.ToString(),
+        Revocations = _saved.Revocations.ToString(),
         Topology = $"{Topology.Version} {string.Join(';', Topology.Levels)}",
     });
 

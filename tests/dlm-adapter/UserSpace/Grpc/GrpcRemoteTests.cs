@@ -4,6 +4,7 @@ using Cluster.Consensus;
 using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership.Protocol;
+using Cluster.Transport.Security;
 using Grpc.Core;
 using static Cluster.Locks.UserSpace.Tests.GrpcNode;
 
@@ -170,6 +171,21 @@ public sealed class GrpcRemoteTests
         File.Copy(node.OtherAuthorityFile, node.AuthorityFile, overwrite: true);
 
         await Eventually.Holds(async () => await RenewAsync(client, welcome) == StatusCode.Unauthenticated, "the refusal");
+    }
+
+    [Fact]
+    public async Task A_revocation_ends_the_open_calls_of_that_client_only()
+    {
+        using TemporaryFolder folder = new();
+        await using GrpcNode node = await StartAsync(settings => settings with { MemberSocket = folder["m"] });
+        using AsyncServerStreamingCall<ServerMessage> call = (await HoldAsync(node.Remote())).Call;
+
+        RevocationList list = new([new CertificateIdentity(false, "app", "", long.MaxValue)]);
+        await File.WriteAllTextAsync(RevocationList.PathBeside(folder["m"]), list.ToText());
+
+        Assert.NotEqual(StatusCode.OK, (await EndOfAsync(call.ResponseStream)).StatusCode);
+        Assert.NotNull((await EndOfAsync(node.Remote().Lock(s_request).ResponseStream)).DebugException);
+        Assert.NotNull((await NextAsync(node.Remote("other").Lock(s_request).ResponseStream)).Welcome);
     }
 
     private static async Task<StatusCode> RenewAsync(LockService.LockServiceClient client, Welcome welcome)

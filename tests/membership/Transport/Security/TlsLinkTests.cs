@@ -34,6 +34,35 @@ public sealed class TlsLinkTests : IDisposable
         Assert.Empty(receiver.Refusals);
     }
 
+    [Theory]
+    [InlineData("n1")]
+    [InlineData("n2")]
+    public async Task Either_end_closes_an_open_link_to_a_revoked_node_and_refuses_the_next(string revoked)
+    {
+        var receiver = new Receiver();
+        PeerTls dialer = new(_pki.Credentials("n1"), Pki.NameOf);
+        PeerTls acceptor = new(_pki.Credentials("n2"), Pki.NameOf);
+        static LinkOptions Secure(LinkOptions plain, PeerTls tls) =>
+            plain with { Upgrade = tls.UpgradeAsync, GreetingTimeout = TimeSpan.FromSeconds(10) };
+        await using LinkListener listener = LinkListener.Start(Secure(Ends.Listener, acceptor), Ends.AnyPort, receiver);
+        await using var link = new OutboundLink(Secure(Ends.Dialer, dialer), 2, listener.EndPoint);
+        link.TrySend(Ends.Frame("before"));
+        await Eventually.Holds(() => receiver.Frames.Count == 1, "the first frame");
+
+        CertificateIdentity all = new(true, revoked, "", DateTimeOffset.UtcNow.ToUnixTimeSeconds());
+        (revoked == "n1" ? acceptor : dialer).Revoke(new RevocationList([all]));
+
+        await Eventually.Holds(() => listener.Peers.Count == 0, "the end of the link");
+        await Eventually.Holds(
+            () =>
+            {
+                link.TrySend(Ends.Frame("after"));
+                return string.Join(' ', receiver.Refusals).Contains("was revoked", StringComparison.Ordinal);
+            },
+            "the refusal");
+        Assert.Single(receiver.Frames);
+    }
+
     [Fact]
     public async Task What_passes_cannot_be_read_on_the_way()
     {
