@@ -34,7 +34,7 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
         services.Select(service => new[]
         {
             service.Name,
-            Words.Of(service.State),
+            ServiceWait.StateOf(service),
             service.Node ?? "-",
             string.Join(", ", (service.Definition.Spec.Resources ?? []).Select(resource => resource.Name)),
             service.Detail ?? string.Join("; ", service.Reports.Select(TroubleOf).OfType<string>()),

@@ -12,8 +12,10 @@ internal static class ServiceWait
 
     public static string PathOf(string name) => $"/v1/services/{Uri.EscapeDataString(name)}";
 
+    public static string StateOf(ServiceDocument service) => service.Unmanaged == true ? "unmanaged" : Words.Of(service.State);
+
     public static string Describe(ServiceDocument service) => Words.Safe(
-        $"{service.Name} is {Words.Of(service.State)}{(service.Node is null ? "" : $" on {service.Node}")}"
+        $"{service.Name} is {StateOf(service)}{(service.Node is null ? "" : $" on {service.Node}")}"
         + $"{(service.Detail is null ? "" : $": {service.Detail}")}.");
 
     /// <exception cref="CliException">It has failed, has missed its target, or has not settled in time.</exception>
@@ -28,7 +30,7 @@ internal static class ServiceWait
             ServiceDefinition wish = service.Definition;
             bool isManaged = wish.Unmanaged != true;
             bool isRunning = isManaged && service.State == ServiceState.Running;
-            if (service.State == ServiceState.Unmanaged
+            if (service.Unmanaged == true
                 || (wish.Enabled ? isRunning && service.Node == (target ?? service.Node) : service.State == ServiceState.Stopped))
             {
                 return (service, text);

@@ -14,6 +14,9 @@ public sealed record ServiceDocument
     /// <summary>Its state in the cluster.</summary>
     public required ServiceState State { get; init; }
 
+    /// <summary>True while no node checks, starts or stops it; absent otherwise. Its state is then pending.</summary>
+    public bool? Unmanaged { get; init; }
+
     /// <summary>Why it is failed, blocked or waiting, or what its node lacks; absent if nothing holds it up.</summary>
     public string? Detail { get; init; }
 
@@ -53,7 +56,7 @@ public enum ServiceState
     /// <summary>An operator has stopped it.</summary>
     Stopped,
 
-    /// <summary>It is to run, and no node holds it yet.</summary>
+    /// <summary>It is to run, and no node holds it yet; or it is unmanaged.</summary>
     Pending,
 
     /// <summary>Its node is starting or restarting it.</summary>
@@ -73,7 +76,4 @@ public enum ServiceState
 
     /// <summary>It has failed on every node that could run it, and no further try has succeeded yet.</summary>
     Failed,
-
-    /// <summary>An operator works on it. Its node keeps the claim, and no node checks, starts or stops it.</summary>
-    Unmanaged,
 }

@@ -7,6 +7,8 @@ namespace Cluster.Api.Server.Metrics;
 /// <summary>Services that fail over. Each has at most thirteen series, however many nodes there are.</summary>
 internal static class ServiceMetrics
 {
+    private const string Unmanaged = "unmanaged";
+
     /// <param name="meter">Takes the instruments.</param>
     /// <param name="read">The document of the present scrape; null if the node did not answer.</param>
     public static void Observe(Meter meter, Func<ClusterDocument?> read)
@@ -28,8 +30,10 @@ internal static class ServiceMetrics
             "1 while the node that holds a service runs a supervisor; absent without a holder, and while it awaits fencing");
     }
 
-    private static IEnumerable<Measurement<int>> States(ServiceDocument service) => Enum.GetValues<ServiceState>().Select(
-        state => new Measurement<int>(service.State == state ? 1 : 0, Name(service), Label("state", Advice.Word(state))));
+    private static IEnumerable<Measurement<int>> States(ServiceDocument service) =>
+        from word in Enum.GetValues<ServiceState>().Select(state => Advice.Word(state)).Append(Unmanaged)
+        let present = service.Unmanaged == true ? Unmanaged : Advice.Word(service.State)
+        select new Measurement<int>(word == present ? 1 : 0, Name(service), Label("state", word));
 
     private static IEnumerable<Measurement<int>> Enabled(ServiceDocument service) =>
         [new Measurement<int>(service.Definition is { Enabled: true, Unmanaged: not true } ? 1 : 0, Name(service))];

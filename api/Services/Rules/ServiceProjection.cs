@@ -110,8 +110,20 @@ public static class ServiceProjection
     private static ServiceDocument Judged(ServiceDocument service, ServiceList list)
     {
         (ServiceState state, string? detail) = StateOf(service, list);
-        return service with { State = state, Detail = detail };
+        if (state is ServiceState.AwaitsFencing or ServiceState.Blocked || !IsLeftAlone(service))
+        {
+            return service with { State = state, Detail = detail };
+        }
+
+        // Released clients can't parse a further state.
+        detail = service.Node is null ? "no node holds it, and none will start it" : null;
+        return service with { State = ServiceState.Pending, Unmanaged = true, Detail = detail };
     }
+
+    private static bool IsLeftAlone(ServiceDocument service) => service.Definition.Unmanaged == true
+        && (service.Node is null
+            || (ServicePlacement.ReportOf(service, service.Node)?.Condition is { Unmanaged: true } own
+                && own.Revision == service.Definition.Revision));
 
     private static (ServiceState State, string? Detail) StateOf(ServiceDocument service, ServiceList list)
     {
@@ -129,11 +141,6 @@ public static class ServiceProjection
         if (service.Node is { } holder)
         {
             return StateOn(holder, service, list, copy);
-        }
-
-        if (service.Definition.Unmanaged == true)
-        {
-            return (ServiceState.Unmanaged, "no node holds it, and none will start it");
         }
 
         if (!service.Definition.Enabled)
@@ -165,7 +172,6 @@ public static class ServiceProjection
         string? silent = ServicePlacement.Unchecked(list, service);
         return report?.Condition switch
         {
-            { Unmanaged: true } when wish.Unmanaged == true && hasRevision => (ServiceState.Unmanaged, null),
             { Retrying: true } when wish.Enabled && ServicePlacement.HasFailed(service, report) =>
                 (ServiceState.Failed, $"{holder} is trying it again: {Reasons(service, list)}"),
             { Phase: ServicePhase.Running } own when hasRevision && own.Restarted == wish.Restart => (

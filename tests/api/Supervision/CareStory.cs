@@ -83,7 +83,7 @@ internal sealed class CareStory(int seed, SupervisorMutations mutations)
     {
         Begin(s_policies);
         _world.Unmanage(true);
-        Require(_world.Until(() => _world.Web.State == ServiceState.Unmanaged, 5000), "stalls: it is not left alone");
+        Require(_world.Until(() => _world.Web.Unmanaged == true, 5000), "stalls: it is not left alone");
         (N1.Runs[1], N1.LacksCarrier) = (false, true);
         _world.After(Next(10_000), () => _world.Kill(N1, Next(5000)));
         _world.Run(20_000);

@@ -54,6 +54,15 @@ public sealed partial class SupervisorTests
     }
 
     [Fact]
+    public void There_is_no_state_or_phase_that_a_released_client_cannot_parse()
+    {
+        Assert.Equal(
+            "Stopped Pending Starting Running Stopping AwaitsFencing Blocked Failed",
+            string.Join(' ', Enum.GetNames<ServiceState>()));
+        Assert.Equal("Stopped Found Starting Running Stopping Blocked", string.Join(' ', Enum.GetNames<ServicePhase>()));
+    }
+
+    [Fact]
     public void The_carrier_can_be_ignored()
     {
         Begin(new ServiceSpec { FollowCarrier = false });
@@ -90,7 +99,7 @@ public sealed partial class SupervisorTests
         end();
         _world.Run(30_000);
 
-        Assert.True(_world.Web is { State: ServiceState.Unmanaged, Node: null });
+        Assert.True(_world.Web is { State: ServiceState.Pending, Unmanaged: true, Node: null });
         Assert.Equal(crashes ? "" : "n1 stop db, n1 stop ip", TakeActions());
         _world.Unmanage(false);
         Assert.True(_world.Until(() => _world.IsRunning));

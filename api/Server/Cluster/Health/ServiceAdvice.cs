@@ -26,7 +26,7 @@ internal static class ServiceAdvice
             service.Definition.Spec.Retry == false
                 ? $"fix the cause, then: clusterctl service start {service.Name}"
                 : $"fix the cause; it is tried again within a minute, or at once with: clusterctl service start {service.Name}"),
-        ServiceState.Unmanaged => Advice.Warning(
+        _ when service.Unmanaged == true => Advice.Warning(
             AttentionCauses.ServiceUnmanaged,
             service.Name,
             $"service {service.Name} is unmanaged",

@@ -76,7 +76,7 @@ internal static class ServiceEndpoints
         routes.MapPost("/v1/services/{name}/unmanage", UnmanageAsync)
             .WithName("unmanageService")
             .WithSummary("Leave a service unmanaged")
-            .WithDescription("Once its state is 'unmanaged', no node checks, starts or stops it. Its node keeps the claim.")
+            .WithDescription("Once its 'unmanaged' is true, no node checks, starts or stops it. Its node keeps the claim.")
             .IsOrder();
         routes.MapPost("/v1/services/{name}/manage", ManageAsync)
             .WithName("manageService")

@@ -38,7 +38,7 @@ function serviceRow(state, service) {
 
 /** A stale state is never shown as good. */
 function standingOf(service, isStale) {
-  const standing = look(serviceStates, service.state);
+  const standing = look(serviceStates, service.unmanaged ? 'unmanaged' : service.state);
   return isStale ? { word: `Last known: ${standing.word.toLowerCase()}`, tone: 'none' } : standing;
 }
 
