@@ -172,7 +172,9 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             }
             else
             {
-                _failures.Add(service.Definition, problem, isFinal: isStopping || result.Outcome == ResourceOutcome.Unusable);
+                // An agent's own refusal may pass: Filesystem calls a disk that is late "not installed".
+                bool isMissing = result is { WasCalled: false, Outcome: ResourceOutcome.Unusable };
+                _failures.Add(service.Definition, problem, isFinal: isStopping || isMissing);
             }
 
             _stopAt = isStopping ? here.Now + (chain.IsBlocked ? s_blockedRetry : s_stopRetry) : _stopAt;

@@ -62,6 +62,9 @@ internal sealed class ServiceMachine(uint id)
 
     public bool StartFails { get; set; }
 
+    /// <summary>A start exits with 5, as that of Filesystem does without its device.</summary>
+    public bool RefusesStart { get; set; }
+
     public bool StopFails { get; set; }
 
     /// <summary>A stop succeeds, and stops nothing.</summary>
@@ -106,6 +109,7 @@ internal sealed class ServiceMachine(uint id)
         switch (action)
         {
             case var _ when LacksSecret:
+            case ResourceAction.Start when RefusesStart:
                 return ResourceOutcome.Unusable;
             case var _ when IsBroken || FailsToSpawn:
                 return ResourceOutcome.Failed;

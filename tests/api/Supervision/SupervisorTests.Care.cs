@@ -63,6 +63,19 @@ public sealed partial class SupervisorTests
     }
 
     [Fact]
+    public void A_disk_that_is_a_moment_late_does_not_ban_the_preferred_node()
+    {
+        N1.RefusesStart = true;
+        _world.Define(new ServiceSpec { Prefer = ["n1"], Failback = true });
+        Assert.True(_world.Until(() => _world.Actions.Count > 0));
+
+        N1.RefusesStart = false;
+
+        AssertRunsOn("n1");
+        Assert.DoesNotContain("n2 start ip", _world.Actions);
+    }
+
+    [Fact]
     public void The_carrier_can_be_ignored()
     {
         Begin(new ServiceSpec { FollowCarrier = false });
