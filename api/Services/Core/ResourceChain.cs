@@ -27,6 +27,9 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         Unverified,
     }
 
+    /// <summary>Whether this is a standby that does not meet a condition, such as a mounted cluster file system.</summary>
+    public bool LacksCondition { get; set; }
+
     public int Count => _links.Length;
 
     public bool IsProbed => _links.All(link => link.Mark != Mark.Unknown);
@@ -58,7 +61,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     }
 
     /// <summary>Whether what is not stopped may be a copy that is worth keeping, and not only a probe that can't work.</summary>
-    public bool MayBeAdopted => !IsBlocked && _links.Any(link => link.Mark != Mark.Stopped && !link.LacksPrerequisite);
+    public bool MayBeAdopted => !IsBlocked && _links.Any(link => link.Mark != Mark.Stopped && !IsExcused(link));
 
     public bool IsVerifying(int index) => _links[index].Mark == Mark.Unverified;
 
@@ -92,23 +95,26 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         if (link.Mark == Mark.Unknown)
         {
             link.WasAbsent = outcome == ResourceOutcome.NotRunning && !hasLeftover;
-            link.LacksPrerequisite = isError && _links.Take(index).Any(earlier => earlier.WasAbsent);
+
+            // A former supervisor that was blocked may have seen it run.
+            link.HasOnlyErred = isError && inherited != ServicePhase.Blocked;
+            link.LacksPrerequisite = _links.Take(index).Any(earlier => earlier.WasAbsent);
             return TakeProbe(link, outcome, hasLeftover);
         }
 
         link.WasAbsent &= action != ResourceAction.Start;
-        link.LacksPrerequisite &= action != ResourceAction.Start && !link.HasRun;
+        link.HasOnlyErred &= action != ResourceAction.Start && !link.HasRun;
         if (Mutants.IsOn(mutations, SupervisorMutations.ExcuseAnyFailedProbe))
         {
-            link.LacksPrerequisite = true;
+            (link.HasOnlyErred, link.LacksPrerequisite) = (true, true);
         }
 
         if (Mutants.IsOn(mutations, SupervisorMutations.BlockOnStandbyProbe))
         {
-            link.LacksPrerequisite = false;
+            link.HasOnlyErred = false;
         }
 
-        if (link is { Mark: Mark.Unverified, LacksPrerequisite: true } && isError)
+        if (link.Mark == Mark.Unverified && IsExcused(link) && isError)
         {
             outcome = ResourceOutcome.NotRunning;
         }
@@ -125,6 +131,8 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         link.WasRefused = action == ResourceAction.Start && outcome == ResourceOutcome.Unusable;
         return !isRunning;
     }
+
+    private bool IsExcused(Link link) => link.HasOnlyErred && (link.LacksPrerequisite || LacksCondition);
 
     private bool TakeProbe(Link link, ResourceOutcome outcome, bool hasLeftover)
     {
@@ -205,7 +213,10 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         /// <summary>Its first probe has found it cleanly stopped, and it was not started since.</summary>
         public bool WasAbsent { get; set; }
 
-        /// <summary>Its first probe has failed while an earlier resource was absent, and it has not run since.</summary>
+        /// <summary>Its first probe has failed, and it has not run since.</summary>
+        public bool HasOnlyErred { get; set; }
+
+        /// <summary>An earlier resource was absent at its first probe.</summary>
         public bool LacksPrerequisite { get; set; }
     }
 }

@@ -95,6 +95,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         }
 
         ResourceChain chain = _chain;
+        chain.LacksCondition = !holds && Conditions.BarsStart;
         if (holds)
         {
             _failures.FollowTry(_hasPassedChecks);

@@ -65,6 +65,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>A start exits with 5, as that of Filesystem does without its device.</summary>
     public bool RefusesStart { get; set; }
 
+    /// <summary>Checks fail without the condition, as for a guest whose files are on GFS2.</summary>
+    public bool CheckNeedsCondition { get; set; }
+
     public bool StopFails { get; set; }
 
     /// <summary>A stop succeeds, and stops nothing.</summary>
@@ -120,6 +123,7 @@ internal sealed class ServiceMachine(uint id)
                 Hidden[resource] = StopLeaks && (Runs[resource] || Hidden[resource]);
                 Runs[resource] &= StopFails || StopLies;
                 return StopFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
+            case var _ when CheckNeedsCondition && LacksCondition:
             case var _ when CheckNeedsFirst && resource == 1 && !Runs[0]:
                 return ResourceOutcome.Failed;
             case ResourceAction.Check when ChecksLikeLvm:

@@ -76,6 +76,30 @@ public sealed partial class SupervisorTests
     }
 
     [Fact]
+    public void A_probe_that_fails_for_lack_of_a_condition_blocks_no_other_node()
+    {
+        (N1.CheckNeedsCondition, N1.LacksCondition) = (true, true);
+
+        _world.Define(s_behindProxy);
+
+        AssertRunsOn("n2");
+        Assert.Equal("n1 stop db, n1 stop ip, n2 start ip, n2 start db", TakeActions());
+    }
+
+    [Fact]
+    public void A_new_supervisor_does_not_excuse_the_probe_that_has_blocked_the_former_one()
+    {
+        Begin(new ServiceSpec { Restarts = 0, OnStopFailure = StopFailurePolicy.Block });
+        (N1.CheckNeedsFirst, N1.StopLies, N1.Runs[0]) = (true, true, false);
+        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Blocked));
+
+        _world.Kill(N1, 100);
+
+        Assert.False(_world.Until(() => _world.Holder != N1, 30_000));
+        Assert.Empty(_world.Violations);
+    }
+
+    [Fact]
     public void The_carrier_can_be_ignored()
     {
         Begin(new ServiceSpec { FollowCarrier = false });
