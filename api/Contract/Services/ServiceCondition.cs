@@ -41,7 +41,7 @@ public sealed record ServiceCondition
     /// <summary>True while the interface of an address has no carrier; absent otherwise.</summary>
     public bool? NoCarrier { get; init; }
 
-    /// <summary>True for 30 s after a carrier has returned; absent otherwise.</summary>
+    /// <summary>True for 30 s after a carrier or a pinged host has returned; absent otherwise.</summary>
     public bool? Settling { get; init; }
 
     /// <summary>The log index since which the holder lacks a condition or a carrier.</summary>

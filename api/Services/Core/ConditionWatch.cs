@@ -66,7 +66,7 @@ internal sealed class ConditionWatch(SupervisorMutations mutations)
     public ServiceCondition AddTo(ServiceCondition condition, MonotonicTime now)
     {
         bool isSettling = _counters.Exists(
-            each => (each.Order.Address ?? each.Order.Condition.Link) is not null && now < each.RoseAt + s_settling);
+            each => each.Order.Condition is { Check: null, Unit: null } && now < each.RoseAt + s_settling);
         if (Mutants.IsOn(mutations, SupervisorMutations.FailBackToFlappingLink))
         {
             isSettling = false;

@@ -100,6 +100,21 @@ public sealed partial class SupervisorTests
     }
 
     [Fact]
+    public void A_flapping_path_to_the_gateway_causes_one_move()
+    {
+        Begin(new ServiceSpec { Prefer = ["n1"], Failback = true, Conditions = [new() { Ping = ["192.0.2.1"] }] });
+
+        for (int turn = 0; turn < 6; turn++)
+        {
+            N1.LacksCondition = !N1.LacksCondition;
+            _world.Run(12_000);
+        }
+
+        Assert.Equal("n1 stop db, n1 stop ip, n2 start ip, n2 start db", TakeActions());
+        AssertRunsOn("n1");
+    }
+
+    [Fact]
     public void The_carrier_can_be_ignored()
     {
         Begin(new ServiceSpec { FollowCarrier = false });
