@@ -123,6 +123,9 @@ public static class AttentionCauses
     /// <summary>An operator has left a service unmanaged.</summary>
     public const string ServiceUnmanaged = "service-unmanaged";
 
+    /// <summary>An agent reports that its resource runs, but is degraded.</summary>
+    public const string ServiceDegraded = "service-degraded";
+
     /// <summary>Nothing listens at a peer's address.</summary>
     public const string ConnectionRefused = "connection-refused";
 
@@ -167,7 +170,7 @@ public static class AttentionCauses
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing, UserShare,
-        ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged,
+        ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged, ServiceDegraded,
         DiskFull,
     ];
 }

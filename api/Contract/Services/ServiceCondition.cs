@@ -26,6 +26,9 @@ public sealed record ServiceCondition
     /// <summary>The last failure, while it matters.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>True while an agent reports its running resource as degraded; absent otherwise.</summary>
+    public bool? Degraded { get; init; }
+
     /// <summary>True while a node that had given up tries the service again; absent otherwise.</summary>
     public bool? Retrying { get; init; }
 

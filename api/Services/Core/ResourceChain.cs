@@ -63,6 +63,8 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     /// <summary>Whether what is not stopped may be a copy that is worth keeping, and not only a probe that can't work.</summary>
     public bool MayBeAdopted => !IsBlocked && _links.Any(link => link.Mark != Mark.Stopped && !IsExcused(link));
 
+    public bool IsDegraded => _links.Any(link => link.IsDegraded);
+
     public bool IsVerifying(int index) => _links[index].Mark == Mark.Unverified;
 
     public (int Index, ResourceAction Action)? NextProbe() =>
@@ -91,6 +93,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         }
 
         Link link = _links[index];
+        link.IsDegraded = result.IsDegraded;
         bool isError = result.WasCalled && !hasLeftover && outcome is ResourceOutcome.Failed or ResourceOutcome.Unusable;
         if (link.Mark == Mark.Unknown)
         {
@@ -203,6 +206,8 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         public Mark Mark { get; set; }
 
         public bool IsBlocked { get; set; }
+
+        public bool IsDegraded { get; set; }
 
         public bool HasRun { get; set; }
 

@@ -8,6 +8,9 @@ public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "",
 {
     /// <summary>What the kernel still has of a resource that a probe has not found; null if nothing.</summary>
     public string? Leftover { get; init; }
+
+    /// <summary>Whether the agent says that the resource runs, but is more likely to fail.</summary>
+    public bool IsDegraded { get; init; }
 }
 
 public enum ResourceOutcome

@@ -61,6 +61,10 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
         return $"the {action} of {order.Resource.Name} {outcome}{detail}";
     }
 
+    /// <summary>Whether a text of <see cref="Describe"/> is about a stop.</summary>
+    public static bool IsOfStop(string problem) => problem.StartsWith("the stop of ", StringComparison.Ordinal)
+        || problem.StartsWith("the check after the stop of ", StringComparison.Ordinal);
+
     /// <summary>Takes over what a former supervisor has reported, and forgets what no longer counts.</summary>
     public void Follow(ServiceDefinition definition, ServiceCondition? reported, MonotonicTime now)
     {

@@ -337,6 +337,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             FailedRound = _failures.FailedRound,
             Restarts = keeps ? _failures.Restarts : 0,
             Problem = _failures.Problem,
+            Degraded = phase == ServicePhase.Running && chain.IsDegraded && !here.HasOlderDaemon ? true : null,
             Retrying = keeps && _failures.IsTrying ? true : null,
             Restarted = keeps && _restarted > 0 ? _restarted : null,
         };

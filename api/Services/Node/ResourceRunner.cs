@@ -192,7 +192,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         string? reason = Array.FindLast(lines, line => line.StartsWith(ReasonPrefix, StringComparison.Ordinal));
         string otherwise = !hasExited || child.ExitCode == 0 || outcome == ResourceOutcome.NotRunning ? ""
             : $"exit code {child.ExitCode}{(lines.Length == 0 ? "" : $", {lines[^1]}")}";
-        return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise);
+        return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise) { IsDegraded = isDegraded };
     }
 
     private static async Task<bool> ExitsInRunningTimeAsync(ChildProcess child, TimeSpan timeout)

@@ -170,6 +170,9 @@ public static class ServiceProjection
         ServiceReportDocument? report = ServicePlacement.ReportOf(service, holder);
         bool hasRevision = report?.Condition.Revision == wish.Revision;
         string? silent = ServicePlacement.Unchecked(list, service);
+        string? stuck = report?.Condition.Problem is { } problem && ServiceFailures.IsOfStop(problem)
+            ? $"{holder} repeats a stop until its stopTimeout has passed: {problem}"
+            : null;
         return report?.Condition switch
         {
             { Retrying: true } when wish.Enabled && ServicePlacement.HasFailed(service, report) =>
@@ -177,8 +180,10 @@ public static class ServiceProjection
             { Phase: ServicePhase.Running } own when hasRevision && own.Restarted == wish.Restart => (
                 ServiceState.Running,
                 ServicePlacement.Lack(own) is { } lack ? $"{holder} {lack}; it stays until another node can take it" : null),
-            { Phase: ServicePhase.Stopping } => (ServiceState.Stopping, null),
-            _ => (ServiceState.Starting, copy ?? (silent is null ? null : $"{silent} has not checked for a running copy yet")),
+            { Phase: ServicePhase.Stopping } => (ServiceState.Stopping, stuck),
+            _ => (
+                ServiceState.Starting,
+                stuck ?? copy ?? (silent is null ? null : $"{silent} has not checked for a running copy yet")),
         };
     }
 

@@ -226,7 +226,7 @@ public sealed class ResourceRunnerTests : IDisposable
         var runner = new ResourceRunner(Local, _root.Path, _log);
         var check = new ResourceOrder("web", s_toy with { Parameters = Map("OCF_CHECK_LEVEL", "10") }, ResourceAction.Check, 1);
 
-        await runner.RunAsync(check);
+        Assert.True((await runner.RunAsync(check)).IsDegraded);
         await runner.RunAsync(check with { Node = "n2" });
 
         Assert.Equal("141 1 10 monitor n2\n", await File.ReadAllTextAsync(_root["call"]));

@@ -68,6 +68,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>Checks fail without the condition, as for a guest whose files are on GFS2.</summary>
     public bool CheckNeedsCondition { get; set; }
 
+    /// <summary>A check that passes exits with 190.</summary>
+    public bool IsDegraded { get; set; }
+
     public bool StopFails { get; set; }
 
     /// <summary>A stop succeeds, and stops nothing.</summary>

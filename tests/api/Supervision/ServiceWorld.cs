@@ -271,6 +271,7 @@ internal sealed class ServiceWorld
 
             core.Finished(order.Service, new ResourceResult(outcome, WasCalled: wasCalled)
             {
+                IsDegraded = machine.IsDegraded && order.Action == ResourceAction.Check && outcome == ResourceOutcome.Success,
                 Leftover = order.Action == ResourceAction.Probe && machine.Hidden[resource] ? "a container has it" : null,
             });
             machine.FailsToSpawn = false;

@@ -1,5 +1,6 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Server.Cluster;
 
 namespace Cluster.Api.Planning.Tests;
 
@@ -112,6 +113,38 @@ public sealed partial class SupervisorTests
 
         Assert.Equal("n1 stop db, n1 stop ip, n2 start ip, n2 start db", TakeActions());
         AssertRunsOn("n1");
+    }
+
+    [Fact]
+    public void A_degraded_agent_shows_in_the_status_while_that_lasts()
+    {
+        Begin(new ServiceSpec { CheckEveryMs = 1000 });
+
+        N1.IsDegraded = true;
+        _world.Run(5000);
+        Assert.Equal(AttentionCauses.ServiceDegraded, Assert.Single(ServiceAdvice.About(_world.Web)).Cause);
+
+        N1.IsDegraded = false;
+        _world.Run(5000);
+        Assert.Empty(ServiceAdvice.About(_world.Web));
+        Assert.Empty(_world.Actions);
+    }
+
+    [Fact]
+    public void A_stop_that_fails_shows_in_the_status_long_before_its_timeout()
+    {
+        _world.Define(new ServiceSpec(), stopTimeoutMs: 3_600_000);
+        AssertRunsOn("n1");
+        N1.StopFails = true;
+
+        _world.Start("n2");
+        _world.Run(5000);
+
+        Assert.EndsWith("the stop of db failed", _world.Web.Detail, StringComparison.Ordinal);
+        Assert.Equal(AttentionCauses.ServiceWaiting, Assert.Single(ServiceAdvice.About(_world.Web)).Cause);
+        N1.StopFails = false;
+        AssertRunsOn("n2");
+        Assert.Empty(_world.Fenced);
     }
 
     [Fact]

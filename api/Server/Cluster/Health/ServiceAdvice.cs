@@ -6,9 +6,11 @@ namespace Cluster.Api.Server.Cluster;
 /// <summary>Services that do not run as they should, or that would not survive the next failure.</summary>
 internal static class ServiceAdvice
 {
-    public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => (view.Services ?? [])
-        .SelectMany(service => new[] { HeldUp(service), Failures(service), Standbys(service), Unsupervised(service) })
-        .OfType<AttentionDocument>();
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => (view.Services ?? []).SelectMany(About);
+
+    public static IEnumerable<AttentionDocument> About(ServiceDocument service) =>
+        new[] { HeldUp(service), Failures(service), Standbys(service), Degraded(service), Unsupervised(service) }
+            .OfType<AttentionDocument>();
 
     private static AttentionDocument? HeldUp(ServiceDocument service) => service.State switch
     {
@@ -75,6 +77,17 @@ internal static class ServiceAdvice
             $"{unfit[0].Node} {ServicePlacement.Lack(unfit[0].Condition)}",
             "restore the link or the condition there, or leave the node out of the service's 'nodes'");
     }
+
+    private static AttentionDocument? Degraded(ServiceDocument service) =>
+        service is { State: ServiceState.Running, Node: { } node }
+        && ServicePlacement.ReportOf(service, node)?.Condition.Degraded == true
+            ? Advice.Warning(
+                AttentionCauses.ServiceDegraded,
+                service.Name,
+                $"service {service.Name} is degraded on {node}",
+                "an agent reports that its resource runs, but is more likely to fail",
+                $"for the resource and the reason, read 'journalctl -u cluster-services' on {node}")
+            : null;
 
     private static AttentionDocument? Unsupervised(ServiceDocument service) =>
         service is { Node: { } node, Supervised: false, State: not ServiceState.AwaitsFencing }
