@@ -62,8 +62,10 @@ internal sealed partial class ServiceRunner
 
         // What an operator has stopped by hand has not failed. Nothing is known of resources that were changed by force.
         ServicePhase phase = reported?.Unmanaged == true ? ServicePhase.Stopping
-            : reported?.Revision == definition.Revision ? reported.Phase
-            : ServicePhase.Starting;
+            : reported is null || reported.Revision != definition.Revision ? ServicePhase.Starting
+            : reported is { Phase: not ServicePhase.Running, Problem: { } problem } && ServiceFailures.IsOfStop(problem)
+                ? ServicePhase.Blocked
+            : reported.Phase;
         (_isOwnCopy, _runsEverywhere, _stopAt) = (false, false, MonotonicTime.DistantPast);
         return new ResourceChain(definition.Spec.Resources!.Count, holds ? phase : null, mutations);
     }

@@ -87,12 +87,14 @@ public sealed partial class SupervisorTests
         Assert.Equal("n1 stop db, n1 stop ip, n2 start ip, n2 start db", TakeActions());
     }
 
-    [Fact]
-    public void A_new_supervisor_does_not_excuse_the_probe_that_has_blocked_the_former_one()
+    [Theory]
+    [InlineData(ServiceState.Stopping)]
+    [InlineData(ServiceState.Blocked)]
+    public void A_new_supervisor_does_not_excuse_the_probe_that_has_held_up_the_former_one(ServiceState state)
     {
         Begin(new ServiceSpec { Restarts = 0, OnStopFailure = StopFailurePolicy.Block });
         (N1.CheckNeedsFirst, N1.StopLies, N1.Runs[0]) = (true, true, false);
-        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Blocked));
+        Assert.True(_world.Until(() => _world.Web.State == state && _world.Web.Detail is not null));
 
         _world.Kill(N1, 100);
 
