@@ -34,6 +34,27 @@ public sealed class ConditionCheckerTests
         Assert.Equal(passes, await CheckerIn(folder).PassesAsync(new ConditionOrder("web", new() { Link = link }, address)));
     }
 
+    [Fact]
+    [Tier(Tier.Default)]
+    public Task A_ping_passes_if_any_host_answers() => Enclosure.RunAsync(async () =>
+    {
+        Enclosure.Shell("""
+            ip -batch - <<END
+            link set lo up
+            link add one up type veth peer name two
+            link set two up
+            address add 192.0.2.1/24 dev one
+            END
+            """);
+
+        // In this network 192.0.2.2 is silent, and 198.51.100.1 has no route.
+        Assert.True(await PingsAsync(30_000, "198.51.100.1", "192.0.2.2", "192.0.2.1"));
+        Assert.False(await PingsAsync(300, "198.51.100.1", "192.0.2.2"));
+    });
+
+    private static Task<bool> PingsAsync(int timeoutMs, params string[] hosts) => new ConditionChecker(Enclosure.Local)
+        .PassesAsync(new ConditionOrder("web", new() { Ping = hosts, TimeoutMs = timeoutMs }, null));
+
     private static ConditionChecker CheckerIn(TemporaryFolder folder) =>
         new(new ResourcePrograms(folder.Path, new SecretSource(folder.Path), name => name == "PATH" ? folder.Path : null));
 }

@@ -1,3 +1,4 @@
+using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Tests.DevCluster;
 using static Cluster.Api.Cli.Tests.Enclosure;
@@ -53,6 +54,24 @@ public sealed class LeftoverMountTests
         Assert.Null(await StopAsync(Mount()));
 
         Shell("runs peer; not mountpoint data");
+    });
+
+    [Fact]
+    public Task A_missing_command_counts_as_stopped_only_once_its_disk_is_released() => RunAsync(async () =>
+    {
+        string[] command = ["/run/data/app"];
+        ResourceOrder app = OrderFor(new() { Start = command, Stop = command, Check = command });
+        app = app with { Earlier = [Mount().Resource] };
+        var runner = new ResourceRunner(Local, "/run", TextWriter.Null);
+        Shell("disk; idle lazy 'cd data'; umount --lazy data");
+
+        Assert.False((await runner.RunAsync(app with { Action = ResourceAction.Stop })).WasCalled);
+        Assert.Null(await StopAsync(Mount()));
+
+        Assert.Null(await StopAsync(app));
+        Assert.False((await runner.RunAsync(app with { Action = ResourceAction.Start })).WasCalled);
+        Assert.False((await runner.RunAsync(app with { Earlier = [Mount("fstype=nfs").Resource] })).WasCalled);
+        Assert.False((await runner.RunAsync(app with { Earlier = [Mount("directory=/run/dat").Resource] })).WasCalled);
     });
 
     [Fact]
