@@ -1,4 +1,4 @@
-# Each part of the full tier, and simulator seeds that no earlier run has used. See docs/internals/testing.md#workflows.
+# Each part of the full tier, and new seeds for the torture and the simulator. See docs/internals/testing.md#workflows.
 name: Nightly
 
 on:
@@ -61,6 +61,29 @@ jobs:
       - run: ./cluster test full --part "$PART"
         env:
           PART: ${{ matrix.part }}
+
+  torture:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # As in ci.yml, which gives the reasons.
+    container:
+      image: node:22-bookworm
+      options: --privileged --init
+      env:
+        GIT_CONFIG_COUNT: 1
+        GIT_CONFIG_KEY_0: safe.directory
+        GIT_CONFIG_VALUE_0: "*"
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: global.json
+      - run: ./cluster torture --minutes 60 --jobs 4 --seed "$((1000 + GITHUB_RUN_NUMBER))"
+      - if: failure()
+        run: tail -n 200 artifacts/torture/*/{story,*-clusterd}.log
 
   seeds:
     runs-on: ubuntu-24.04

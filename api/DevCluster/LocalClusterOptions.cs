@@ -11,6 +11,9 @@ public sealed record LocalClusterOptions
     /// </summary>
     public int? FounderCount { get; init; }
 
+    /// <summary>The number of the node that only votes; null for none.</summary>
+    public int? Arbiter { get; init; }
+
     /// <summary>Each node's file has a fence device for every node.</summary>
     public bool WithFenceDevices { get; init; } = true;
 
@@ -70,6 +73,9 @@ public sealed record LocalClusterOptions
 
     /// <summary>The same for its lock server.</summary>
     public Func<NodeDefinition, string> LockdCommand { get; init; } = _ => $"'{ProgramPaths.Lockd}'";
+
+    /// <summary>Prepares a node's folder, and returns a script to boot in place of the usual one.</summary>
+    public Func<NodeDefinition, string>? Boot { get; init; }
 
     /// <summary>Further lines for every node's configuration file.</summary>
     public string MoreConfiguration { get; init; } = "";

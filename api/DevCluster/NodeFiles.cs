@@ -38,7 +38,7 @@ internal static class NodeFiles
         }
         else
         {
-            node.Power.InstallMachine(BootScript(node, options, sharedFolder), node.NamespacePath);
+            node.Power.InstallMachine(options.Boot?.Invoke(node) ?? BootScript(node, options, sharedFolder), node.NamespacePath);
         }
     }
 
@@ -66,7 +66,8 @@ internal static class NodeFiles
         yaml.AppendLine("nodes:");
         foreach (NodeDefinition peer in isFounder ? cluster.Founders : [.. cluster.Founders, node])
         {
-            yaml.AppendLine($"  - {{ id: {peer.Id}, name: {peer.Name}, {Addresses(peer, options)} }}");
+            string role = peer.Id == options.Arbiter ? ", arbiter: true" : "";
+            yaml.AppendLine($"  - {{ id: {peer.Id}, name: {peer.Name}, {Addresses(peer, options)}{role} }}");
         }
 
         yaml.AppendLine("dataDirectory: ./data");

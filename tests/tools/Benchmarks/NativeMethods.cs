@@ -8,6 +8,7 @@ namespace Cluster.Benchmarks;
 internal static partial class NativeMethods
 {
     private const int ThreadCpuTime = 3;
+    private const int SignalKill = 9;
     private const int SignalStop = 19;
     private const int SignalContinue = 18;
     private const int PidfdOpen = 434;
@@ -42,6 +43,9 @@ internal static partial class NativeMethods
         socket.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
         return BitConverter.ToInt32(credentials);
     }
+
+    /// <summary>Ends one process with SIGKILL.</summary>
+    public static void End(int process) => Signal(process, SignalKill);
 
     /// <summary>Stops one process with SIGSTOP.</summary>
     public static void Freeze(int process) => Signal(process, SignalStop);

@@ -12,6 +12,7 @@ using Cluster.Benchmarks.Locks.Servers;
 using Cluster.Benchmarks.Scale;
 using Cluster.Benchmarks.Scale.FanOut;
 using Cluster.Benchmarks.Services;
+using Cluster.Benchmarks.Torture;
 using Cluster.ConsensusNode;
 using Cluster.Tests.DevCluster;
 
@@ -71,6 +72,9 @@ try
         case ["services", ..]:
             ServicesOptions services = ServicesOptions.Parse(args[1..]);
             return services.Help ? Help(ServicesOptions.Usage) : await ServicesBenchmark.RunAsync(services);
+        case ["torture", ..]:
+            TortureOptions torture = TortureOptions.Parse(args[1..]);
+            return torture.Help ? Help(TortureOptions.Usage) : await TortureRun.RunAsync(torture);
         case ["--help" or "-h"]:
             return Help(Usage);
         default:
@@ -90,6 +94,7 @@ catch (FormatException e)
         "api" => ApiOptions.Usage,
         "kernel" => KernelOptions.Usage,
         "services" => ServicesOptions.Usage,
+        "torture" => TortureOptions.Usage,
         _ => BenchOptions.Usage,
     };
     Console.Error.WriteLine($"cluster-bench: {e.Message}\n{usage}");

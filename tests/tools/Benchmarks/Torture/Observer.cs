@@ -1,0 +1,103 @@
+using System.Diagnostics;
+using Cluster.Api.Contract;
+using Cluster.Tests.Support.Matrix;
+
+namespace Cluster.Benchmarks.Torture;
+
+/// <summary>Tells the matrix's oracle what the users of a round see.</summary>
+internal sealed class Observer(Room room, Terminal terminal, Machine worked, bool isWorkDone)
+{
+    private const int WindowMs = 4000;
+    private const int SteadyWindows = 3;
+
+    /// <summary>Observes until the cluster has passed several times in a row, or can no longer pass.</summary>
+    public async Task<Judgement> JudgeAsync(TimeSpan watch)
+    {
+        Stopwatch clock = Stopwatch.StartNew();
+        int passes = 0;
+        while (true)
+        {
+            bool isLate = clock.Elapsed > Oracle.Limit;
+            Observation seen = await ObserveAsync();
+            Judgement judgement = Oracle.Judge(seen);
+            room.Say($"{judgement}");
+            passes = judgement.Passes ? passes + 1 : 0;
+            bool isLost = judgement.IsFinal || seen.Unanswered is not null || room.Read().Violation is not null;
+            if (isLost || (isLate && passes == 0) || (passes >= SteadyWindows && clock.Elapsed >= watch))
+            {
+                room.Say(string.Join('\n', seen.Machines));
+                await terminal.CheckClaimsAsync();
+                return Oracle.Judge(seen with { FalseAnswer = seen.FalseAnswer ?? terminal.FalseAnswer });
+            }
+        }
+    }
+
+    private async Task<Observation> ObserveAsync()
+    {
+        Cell cell = room.Plan.Cell;
+        int since = room.Read().Position;
+        Task window = Task.Delay(WindowMs);
+        ClusterDocument?[] statuses = await Task.WhenAll(room.Machines.Select(room.StatusAsync));
+        await window;
+        Journal journal = room.Read();
+        ClusterDocument? newest = statuses.OfType<ClusterDocument>()
+            .MaxBy(status => (status is { Quorum.Lease.Held: true }, status.Epoch));
+
+        // A removed machine counts only if it was powered off. The oracle counts machines, so one with two votes comes twice.
+        IEnumerable<MachineObservation> machines = room.Machines
+            .Where(each => each.IsMember || journal.Has(each.Name, "fenced"))
+            .SelectMany(each => Enumerable.Repeat(Observe(each), Listed(each) is { Votes: 2 } ? 2 : 1));
+        return new Observation([.. machines])
+        {
+            IsTwoNode = cell.Shape == Shape.Two && room.Members.Count(HasWorked) == 2,
+
+            // A shutdown goes on after its command has given up, and the end of a blackout is a cold start.
+            IsShutDown = cell.Work == Work.Shutdown
+                && ((isWorkDone && cell.Fault != FaultKind.Blackout)
+                    || room.Members.Any(each => each.HasStopped(Machine.Daemon))),
+            FalseAnswer = terminal.FalseAnswer ?? journal.FalseAnswer,
+            Unanswered = terminal.Unanswered,
+            ServiceRanTwice = journal.ServiceRanTwice,
+        };
+
+        NodeDocument? Listed(Machine machine) => newest?.Nodes.FirstOrDefault(node => node.Name == machine.Name);
+
+        bool HasWorked(Machine machine) => machine.Node.Id <= cell.Machines || journal.Has(machine.Name, "granted");
+
+        MachineObservation Observe(Machine machine)
+        {
+            string name = machine.Name;
+            ClusterDocument? status = statuses[machine.Node.Id - 1];
+            NodeDocument? listed = Listed(machine);
+            Work work = machine == worked ? cell.Work : Work.None;
+            bool lasts = machine.FaultLasts();
+            bool hadLock = !machine.IsArbiter && machine.Node.Id <= cell.Machines;
+            return new MachineObservation(name)
+            {
+                IsArbiter = machine.IsArbiter,
+                Fault = machine.Fault,
+                FaultLasts = lasts,
+                IsOn = machine.Node.Power.IsOn,
+                IsStopped = machine.IsStopped,
+                IsLockdStopped = work == Work.LockdStop && machine.HasStopped(Machine.Lockd),
+                IsDrained = machine.IsDrained ?? (listed is { Draining: true }),
+                IsInMaintenance = machine.IsInMaintenance ?? (listed is { Maintenance: true }),
+                HasNoVote = !machine.IsMember || !HasWorked(machine),
+                IsFenceRequested = work == Work.Drill,
+                WasPoweredOff = journal.Has(name, "fenced"),
+                TakesLocks = journal.Has(name, "granted", since) && !journal.Has(name, "refused", since),
+                IsOwnLockStuck = hadLock && !(lasts && machine.Fault == FaultKind.ClientPause)
+                    && !room.Machines.Any(each => journal.Has(each.Name, $"use {name}", since)),
+                RunsService = journal.Has(name, $"use {Journal.Service}", since),
+                SaysHealthy = status?.Healthy,
+                ShowsWayOut = status is not null && status.Attention.Any(IsWayOut),
+            };
+        }
+    }
+
+    /// <summary>Whether it has a remedy, and is about the quorum, the service, or a machine that something was done to.</summary>
+    private bool IsWayOut(AttentionDocument item) => item.Remedy.Length > 0
+        && room.Machines.Where(each => each == worked || each.IsTarget).Select(each => each.Name)
+            .Concat(["quorum", Journal.Service])
+            .Any(word => $"{item.Subject} {item.Problem} {item.Remedy}".Contains(word, StringComparison.Ordinal));
+}
