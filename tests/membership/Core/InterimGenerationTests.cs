@@ -200,7 +200,7 @@ public sealed class InterimGenerationTests
     public void A_node_that_is_set_aside_keeps_its_newest_summary_and_defers_no_other_failover()
     {
         ulong[] members = Form();
-        _driver.Configure(new() { Node = 3, Maintenance = true });
+        _driver.Configure(new NodeConfigure { Node = 3, Maintenance = true });
         Assert.True(Summarize(new() { Member = members[2], Serial = 2, Summary = "sAAE=" }));
         Assert.False(Summarize(new() { Member = members[2], Serial = 1, Summary = "s" }));
         _driver.Apply(new Command { NodeSuspect = new() { Node = 3, Incarnation = _driver.Life(3) } });
