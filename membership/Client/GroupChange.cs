@@ -50,5 +50,12 @@ public abstract record GroupChange
     /// Whatever was held is not held any more; the process must not act on it. A kernel-held member may still be in its group:
     /// stop the lock space, dispose the membership, and adopt it (<see cref="GroupJoinOptions.Adopts"/>).
     /// </summary>
-    public sealed record Ended(string Reason) : GroupChange;
+    public sealed record Ended(string Reason) : GroupChange
+    {
+        /// <summary>
+        /// The member has published a lock summary, and its node was silent in maintenance. Its locks are not given away while
+        /// its holders remain, so a successor on its node may take them over.
+        /// </summary>
+        public bool IsSetAside { get; init; }
+    }
 }

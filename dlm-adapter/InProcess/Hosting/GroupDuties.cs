@@ -176,7 +176,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
                     logger.LogReady(host.Name, host.Id.Value, ready.Generation.Value);
                     break;
                 case GroupChange.Ended ended:
-                    await EndAsync(ended.Reason, stop).ConfigureAwait(false);
+                    await EndAsync(ended.Reason, ended.IsSetAside, stop).ConfigureAwait(false);
                     return;
             }
         }
@@ -184,9 +184,9 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
         host.End("the daemon's event stream for the group has ended");
     }
 
-    private async Task EndAsync(string reason, CancellationToken stop)
+    private async Task EndAsync(string reason, bool isSetAside, CancellationToken stop)
     {
-        if (onSetAside is not null && reason.StartsWith(LockSummary.SetAside, StringComparison.Ordinal))
+        if (onSetAside is not null && isSetAside)
         {
             lock (host.Gate)
             {

@@ -170,7 +170,7 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
                 GroupStopEvent stop = clusterEvent.GroupStop;
                 if (stop.Departed.Contains(id.Value))
                 {
-                    End(_leaving ? "left the group" : stop.Reason, outlived: false);
+                    End(_leaving ? "left the group" : stop.Reason, outlived: false, isSetAside: stop.SetsAside && !_leaving);
                     return;
                 }
 
@@ -208,7 +208,8 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     /// <summary>Gives out the last change.</summary>
     /// <param name="reason">For people.</param>
     /// <param name="outlived">True when the node's incarnation ended under it.</param>
-    public void End(string reason, bool outlived)
+    /// <param name="isSetAside">See <see cref="GroupChange.Ended.IsSetAside"/>.</param>
+    public void End(string reason, bool outlived, bool isSetAside = false)
     {
         if (IsOver)
         {
@@ -217,7 +218,7 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
 
         IsOver = true;
         OutlivedIncarnation = outlived;
-        _changes.Writer.TryWrite(new GroupChange.Ended(reason));
+        _changes.Writer.TryWrite(new GroupChange.Ended(reason) { IsSetAside = isSetAside });
         _changes.Writer.Complete();
     }
 

@@ -15,9 +15,6 @@ public static class LockSummary
     /// <summary>The text for a member that has ended, and may hold anything.</summary>
     public const string Anything = "*";
 
-    /// <summary>Begins the reason of a stop that sets a member aside. A successor on its node may take over its locks.</summary>
-    public const string SetAside = "set aside";
-
     private const char Mark = 's';
 
     /// <summary>The text of a bitmap. It lists the bits that are set if that is shorter.</summary>

@@ -207,8 +207,10 @@ public sealed class InterimGenerationTests
         Assert.False(_driver.Apply(new Command { GroupSetAside = new() { Node = 3, SuspectIndex = 1 } }).Accepted);
 
         _driver.Apply(new Command { GroupSetAside = new() { Node = 3, SuspectIndex = _driver.Node(3).SuspectIndex } });
+        Assert.True(_driver.LastStop.SetsAside);
         AcknowledgeAll();
         _driver.Down(2);
+        Assert.False(_driver.LastStop.SetsAside);
         _driver.Confirm(2);
 
         Assert.Equal(members[1], Assert.Single(_driver.LastStart.Departed).Member);

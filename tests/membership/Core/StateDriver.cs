@@ -16,6 +16,8 @@ internal sealed partial class StateDriver(ToleranceMutations mutant = ToleranceM
     /// <summary>Wall clock of the next commands.</summary>
     public long AtUnixMs { get; set; }
 
+    public GroupStopEvent LastStop => _events.FindLast(each => each.GroupStop is not null)!.GroupStop;
+
     public GroupStartEvent LastStart => _events.FindLast(each => each.GroupStart is not null)!.GroupStart;
 
     /// <summary>Takes the events since the last call, in words.</summary>

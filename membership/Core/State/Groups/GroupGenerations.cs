@@ -173,13 +173,14 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
     public string Naming(string ended) => ended.Length > 0 && context.FeatureLevel >= FeatureLevels.Gate ? $": {ended}" : "";
 
     /// <summary>Stops a group, with an event even if it is stopped already.</summary>
-    public void EmitStop(GroupRecord group, List<MemberId> departed, string reason)
+    public void EmitStop(GroupRecord group, List<MemberId> departed, string reason, bool setsAside = false)
     {
         group.Phase = GroupPhase.Stopped;
         GroupStopEvent stop = new() { Group = group.Name, Generation = group.Generation.Value, Reason = reason };
         stop.Departed.AddRange(departed.Select(id => id.Value));
         stop.Unfenced.AddRange(groups.Interim.UnfencedOf(group)
             .Where(gone => gone.LastGeneration == group.Generation).Select(gone => gone.Member.Id.Value));
+        stop.SetsAside = setsAside;
         stop.AcceptsExpiredLease = context.FeatureLevel >= FeatureLevels.Tolerance && group.AcceptsExpiredLease;
         context.Emit(new ClusterEvent { GroupStop = stop });
     }

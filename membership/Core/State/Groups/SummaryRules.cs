@@ -61,7 +61,7 @@ internal sealed class SummaryRules(StateContext context, NodeTable nodes, GroupT
                 group.DepartedMap[id] = group.DepartedMap[id] with { Cause = Silent };
             }
 
-            generations.Stop(group, silent, $"{LockSummary.SetAside}: {node.Name} is silent in maintenance, and keeps its locks");
+            generations.EmitStop(group, silent, $"{node.Name} is silent in maintenance, and is set aside", setsAside: true);
             generations.TryStart(group);
         }
 

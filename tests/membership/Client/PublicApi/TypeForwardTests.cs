@@ -10,7 +10,7 @@ public sealed class TypeForwardTests
     [
         "Invariant", "Crc32C", "EventsReflection", "DepartureCause",
         "SilenceCause", "NearMiss", "NodeSuspectedEvent", "NodeReturnedEvent", "GroupsForgottenEvent",
-        "UnfencedMember", "UnfencedMemberInfo", "NoteEvent",
+        "UnfencedMember", "UnfencedMemberInfo", "LockSummary", "NoteEvent",
         "ReleaseStepKind", "WorkloadReleaseEvent", "NodeLabels",
     ];
 

@@ -272,7 +272,7 @@ internal sealed class ToyLockHolder
         {
             _stopsWhileJoining.Add(stop);
         }
-        else if (stop.Departed.Contains(Id.Value) && stop.Reason.StartsWith(LockSummary.SetAside, StringComparison.Ordinal))
+        else if (stop.Departed.Contains(Id.Value) && stop.SetsAside)
         {
             _inbox.Post(() => Exit("it leaves its clients to a successor"));
         }
