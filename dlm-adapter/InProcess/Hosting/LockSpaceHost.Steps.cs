@@ -199,7 +199,7 @@ internal sealed partial class LockSpaceHost
                 Step(this, static (host, now) =>
                 {
                     host.Observer?.OnTick(now);
-                    host._publisher?.Tick(host._duties.IsMaintained, now);
+                    host._publisher?.Tick(host._duties.IsMaintained && host.MayBeSetAside, now);
                     if (host.Core.NextTick <= now)
                     {
                         host.Core.Tick(now);

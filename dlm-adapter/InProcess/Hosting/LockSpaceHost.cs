@@ -23,6 +23,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     private readonly MessageReceiver _receiver;
     private readonly GroupDuties _duties;
     private readonly SummaryPublisher? _publisher;
+    private volatile bool _mayBeSetAside;
 
     private LockSpaceHost(
         IMembershipClient membership, IGroupMembership group, MemberNetwork network, string endpoint,
@@ -72,6 +73,13 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
 
     /// <summary>Signalled when the space has ended; everything held in it is lost.</summary>
     public LossSignal Loss { get; } = new();
+
+    /// <summary>Whether all users would survive a hand-over. Otherwise it publishes no lock summary.</summary>
+    public bool MayBeSetAside
+    {
+        get => _mayBeSetAside;
+        set => _mayBeSetAside = value;
+    }
 
     /// <inheritdoc cref="GroupDuties.IsExpelled"/>
     public bool IsExpelled => _duties.IsExpelled;

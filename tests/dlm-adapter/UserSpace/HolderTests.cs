@@ -146,6 +146,22 @@ public sealed class HolderTests
         Assert.False(node.Lockd.Ended.IsCompleted);
     }
 
+    [Tier(Tier.Shipped)]
+    [Fact]
+    public async Task No_lock_space_may_be_set_aside_while_a_client_that_does_not_replay_is_connected()
+    {
+        await using TrackedNode node = await TrackedNode.StartAsync(settings => settings with { Spaces = ["s", "other"] });
+        await (await node.ConnectAsync()).LockAsync("r", LockMode.EX);
+        await Eventually.Holds(() => node.Lockd.Hosts.Count(host => host.MayBeSetAside) == 2, "the consent");
+
+        await using (await RawClient.GreetedAsync(node.Socket))
+        {
+            await Eventually.Holds(() => !node.Lockd.Hosts.Any(host => host.MayBeSetAside), "its withdrawal");
+        }
+
+        await Eventually.Holds(() => node.Lockd.Hosts.Count(host => host.MayBeSetAside) == 2, "its return");
+    }
+
     [Fact]
     public async Task A_process_that_outlives_its_lockd_is_released_through_the_next_when_all_its_clients_have_let_go()
     {

@@ -31,7 +31,8 @@ internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<Se
 
     private void Check()
     {
-        foreach (var its in sessions.All().Where(each => each.HasTicket).GroupBy(each => each.Client))
+        Session[] open = sessions.All();
+        foreach (var its in open.Where(each => each.HasTicket).GroupBy(each => each.Client))
         {
             bool hasEnded = its.Key.Identity.HasEnded();
             foreach (Session session in its)
@@ -44,8 +45,11 @@ internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<Se
             }
         }
 
+        // A lockd that is set aside in one lock space restarts in all, which must cost no client its session (L5).
+        bool allSurvive = Array.TrueForAll(open, each => each.SurvivesRestart || each.IsEnded || each.IsInDoubt);
         foreach (ServedSpace space in spaces)
         {
+            space.Host.MayBeSetAside = allSurvive;
             _ = space.Holders.RetryReleases();
         }
     }
