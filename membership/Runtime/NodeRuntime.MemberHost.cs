@@ -95,8 +95,8 @@ public sealed partial class NodeRuntime
             runtime.Inbox.Post(new MemberReportedCall(report));
         }
 
-        public Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation) =>
-            runtime._admission.FindObjectionAsync(join, cancellation);
+        public Task<string?> FindObjectionAsync(MemberSession joiner, JoinGroup join, CancellationToken cancellation) =>
+            runtime._admission.FindObjectionAsync(joiner, join, cancellation);
 
         public void DeclareExit(MemberId member, ProcessIdentity process) => runtime._exits.Declare(member, process);
     }

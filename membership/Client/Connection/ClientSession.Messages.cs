@@ -150,9 +150,11 @@ internal sealed partial class ClientSession
     private void TakeInspect(Inspect asked)
     {
         GroupStay? stay = _stays.Find(known => known.Id.Value == asked.Member);
+        PendingJoin? join = _pending.TryGetValue(asked.JoinRequest, out PendingRequest? pending) ? pending as PendingJoin : null;
         ThreadPool.QueueUserWorkItem(
-            static work => work.Session._send(MemberFrames.Encode(new ClientMessage { Inspected = Inspection.Answer(work.Stay, work.Asked) })),
-            (Session: this, Stay: stay, Asked: asked),
+            static work => work.Session._send(
+                MemberFrames.Encode(new ClientMessage { Inspected = Inspection.Answer(work.Stay, work.Join, work.Asked) })),
+            (Session: this, Stay: stay, Join: join, Asked: asked),
             preferLocal: false);
     }
 

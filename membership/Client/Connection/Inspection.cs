@@ -9,11 +9,11 @@ internal static class Inspection
     /// <summary>The longest answer: it has to fit a frame, with what stands around it.</summary>
     private const int MaxAnswerBytes = 900_000;
 
-    /// <summary>Asks the stay. Never throws: whatever goes wrong is the answer.</summary>
-    public static Inspected Answer(GroupStay? stay, Inspect asked)
+    /// <summary>Asks the stay or the joiner. Never throws: whatever goes wrong is the answer.</summary>
+    public static Inspected Answer(GroupStay? stay, PendingJoin? join, Inspect asked)
     {
         var answer = new Inspected { Inspection = asked.Inspection };
-        if (stay?.Inspect is not { } inspect)
+        if ((stay?.Inspect ?? join?.Inspect) is not { } inspect)
         {
             answer.Problem = stay is null ? $"member {asked.Member} no longer belongs to this process" : "this member does not support inspection";
             return answer;

@@ -5,6 +5,7 @@ using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Inspection;
+using Cluster.Runtime.MemberSocket;
 
 namespace Cluster.Runtime.Cuts;
 
@@ -34,7 +35,7 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
     ];
 
     /// <returns>A member's objection; null if there is none. A cut is recorded by then, and refuses the join.</returns>
-    public async Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation)
+    public async Task<string?> FindObjectionAsync(MemberSession joiner, JoinGroup join, CancellationToken cancellation)
     {
         GroupJoin asked = new() { Group = join.Group, Node = self.Value, Endpoint = join.Endpoint, Nonce = join.Nonce };
         MonotonicTime deadline = BootTime.Now + s_probeWait;
@@ -56,17 +57,20 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
         ConcurrentQueue<GroupMember> silent = [];
         string? objection =
             await inspector.FindObjectionAsync(members, join.Admission, silent.Enqueue, cancellation).ConfigureAwait(false);
-        bool isLockManager = join.Admission.StartsWith(ReachQuestion, StringComparison.Ordinal);
+        bool isLockManager = IsLockManager(join);
         Remember(join.Group, isLockManager ? objection : null);
         if (objection is null && runtime.Status.FeatureLevel >= FeatureLevels.Tolerance)
         {
             await Task.WhenAll(silent.Union(members.Take(isLockManager ? MaxProbedMembers : 0))
                 .Where(member => member.Node != self && member.KeyFingerprint.Length > 0)
-                .Select(member => AwaitPathAsync(join, member, !silent.Contains(member), cancellation))).ConfigureAwait(false);
+                .Select(member => AwaitPathAsync(joiner, join, member, !silent.Contains(member), cancellation)))
+                .ConfigureAwait(false);
         }
 
         return objection;
     }
+
+    private static bool IsLockManager(JoinGroup join) => join.Admission.StartsWith(ReachQuestion, StringComparison.Ordinal);
 
     /// <summary>Null if the member is gone, or the cluster is dealing with its node's silence.</summary>
     private static CutProbe? ProbeOf(ClusterState state, string group, GroupMember member, bool listens) =>
@@ -92,7 +96,8 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
     /// Tests the direction that the members' probes do not. The joiner waits a short cut out (L5). While a member answers its
     /// daemon it listens, so a refused connection comes from a firewall.
     /// </summary>
-    private async Task AwaitPathAsync(JoinGroup join, GroupMember member, bool listens, CancellationToken cancellation)
+    private async Task AwaitPathAsync(
+        MemberSession joiner, JoinGroup join, GroupMember member, bool listens, CancellationToken cancellation)
     {
         MonotonicTime deadline = await runtime.ReadAsync(
             static (node, now) => now + node.Settings.Timing.Tolerance + node.Settings.Timing.LeaseBound,
@@ -100,6 +105,16 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
         while (await runtime.ReadAsync((node, _) => ProbeOf(node.State, join.Group, member, listens), cancellation)
             .ConfigureAwait(false) is { } probe && !await prober.PassesAsync(probe).ConfigureAwait(false))
         {
+            // A firewall may stop only this daemon, so the joiner's own probe decides. If it makes none, it is enough that the
+            // member has reached it.
+            string question = $"{ReachQuestion}{member.Node.Value} 0 {PortProber.TargetOf(member.Endpoint)}";
+            if (IsLockManager(join)
+                && (await inspector.JoinerAgreesAsync(joiner, join.Request, question, cancellation).ConfigureAwait(false)
+                    ?? listens))
+            {
+                return;
+            }
+
             // Without a lease it is this node that is cut off, and the join waits for quorum.
             if (BootTime.Now > deadline && BootTime.Now < runtime.LeaseDeadline)
             {

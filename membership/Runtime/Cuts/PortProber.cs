@@ -22,6 +22,9 @@ internal sealed class PortProber(NameCache names, Action<CutProbe> passed, ILogg
     /// <summary>For the lookups, again for the connections, and again for the packets.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>A kernel would take a probe for its peer. Its controller's port follows the semicolon.</summary>
+    public static string TargetOf(string endpoint) => endpoint.Split(';') is [_, string second, ..] ? second : endpoint;
+
     /// <summary>Never waits.</summary>
     public void Start(CutProbe probe) => _running.Own(Task.Run(async () =>
     {
@@ -55,8 +58,7 @@ internal sealed class PortProber(NameCache names, Action<CutProbe> passed, ILogg
     /// <summary>An endpoint that names no port passes, or its cut would never end.</summary>
     private async Task<Task<PathResult>[]> TryAsync(CutProbe probe)
     {
-        // A kernel would take the probe for its peer. Its controller's port follows the semicolon.
-        string endpoint = probe.Endpoint.Split(';') is [_, string second, ..] ? second : probe.Endpoint;
+        string endpoint = TargetOf(probe.Endpoint);
         if (!PeerAddress.TryParse(endpoint, out PeerAddress target))
         {
             return [Task.FromResult(PathResult.Passed)];

@@ -67,6 +67,24 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
         return objections.FirstOrDefault(objection => objection is not null);
     }
 
+    /// <summary>Puts an admission question to a joiner on this node.</summary>
+    /// <returns>Whether it has no objection; null without an answer, as from a client before release 0.9.0.</returns>
+    public async Task<bool?> JoinerAgreesAsync(
+        MemberSession joiner, ulong request, string question, CancellationToken cancellation)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(s_admissionTimeout);
+        try
+        {
+            return (await members.AskJoinerAsync(joiner, request, question, deadline.Token).ConfigureAwait(false)).Length == 0;
+        }
+        catch (Exception e) when (e is InspectionException or OperationCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
     /// <summary>Takes what another daemon asks or answers; never waits.</summary>
     public void Take(NodeId from, PeerEnvelope envelope)
     {

@@ -56,7 +56,7 @@ internal interface IMemberHost
 
     /// <summary>Puts a joiner's question to the members of its group.</summary>
     /// <returns>Why one of them objects; null if none does.</returns>
-    Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation);
+    Task<string?> FindObjectionAsync(MemberSession joiner, JoinGroup join, CancellationToken cancellation);
 
     /// <summary>A process says that its member holds nothing any more.</summary>
     void DeclareExit(MemberId member, ProcessIdentity process);

@@ -17,31 +17,12 @@ internal sealed class MemberInspections(MemberSessions sessions)
     /// <summary>Puts a question to a member of a group that runs on this node.</summary>
     /// <exception cref="InspectionException">It can't be reached, or gave no answer.</exception>
     /// <exception cref="OperationCanceledException">The token was signalled before it answered.</exception>
-    public async Task<string> AskAsync(MemberId member, string question, CancellationToken cancellation)
-    {
-        if (sessions.FindConnection(member) is not { } connection)
-        {
-            throw new InspectionException($"member {member.Value} is not connected to its daemon at the moment");
-        }
+    public Task<string> AskAsync(MemberId member, string question, CancellationToken cancellation) =>
+        PutAsync(sessions.FindConnection(member), new Inspect { Member = member.Value, Question = question }, cancellation);
 
-        if (connection.WaitingCount >= MostWaiting)
-        {
-            throw new InspectionException($"member {member.Value} does not read its daemon's messages");
-        }
-
-        ulong number = Interlocked.Increment(ref _last);
-        var answer = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _open[number] = (connection, answer);
-        try
-        {
-            connection.Post(new ServerMessage { Inspect = new Inspect { Inspection = number, Member = member.Value, Question = question } });
-            return await answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
-        }
-        finally
-        {
-            _open.TryRemove(number, out _);
-        }
-    }
+    /// <summary>The same for a process whose join with this request number is under way.</summary>
+    public Task<string> AskJoinerAsync(MemberSession joiner, ulong request, string question, CancellationToken cancellation) =>
+        PutAsync(joiner.Connection, new Inspect { JoinRequest = request, Question = question }, cancellation);
 
     /// <summary>An answer came; one that nobody waits for is dropped.</summary>
     public void Take(MemberConnection from, Inspected inspected)
@@ -58,6 +39,32 @@ internal sealed class MemberInspections(MemberSessions sessions)
         else
         {
             open.Answer.TrySetException(new InspectionException(inspected.Problem));
+        }
+    }
+
+    private async Task<string> PutAsync(MemberConnection? connection, Inspect asked, CancellationToken cancellation)
+    {
+        if (connection is null)
+        {
+            throw new InspectionException($"member {asked.Member} is not connected to its daemon at the moment");
+        }
+
+        if (connection.WaitingCount >= MostWaiting)
+        {
+            throw new InspectionException($"member {asked.Member} does not read its daemon's messages");
+        }
+
+        ulong number = asked.Inspection = Interlocked.Increment(ref _last);
+        var answer = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _open[number] = (connection, answer);
+        try
+        {
+            connection.Post(new ServerMessage { Inspect = asked });
+            return await answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            _open.TryRemove(number, out _);
         }
     }
 }

@@ -326,8 +326,9 @@ internal sealed class MemberRequests(
             ProcessIdentity? former = join.Adopts ? await kernel.FindControllerAsync(join.Group, incarnation, wanted.Token).ConfigureAwait(false) : null;
             string? objection = former is { } rival && rival != session.Process && !rival.HasEnded()
                 ? $"it is still controlled by process {rival.Id}; stop that first"
-                : !join.Adopts && join.Admission.Length > 0 ? await host.FindObjectionAsync(join, wanted.Token).ConfigureAwait(false)
-                : null;
+                : !join.Adopts && join.Admission.Length > 0
+                    ? await host.FindObjectionAsync(session, join, wanted.Token).ConfigureAwait(false)
+                    : null;
             if (objection is not null)
             {
                 return (new CommandOutcome(OutcomeCode.Conflict, 0, 0, $"group {join.Group} can't be joined: {objection}"), incarnation);

@@ -31,13 +31,15 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
     public CancellationToken ProcessEnded => processEnded;
 
     /// <summary>Whether a connection is attached.</summary>
-    public bool IsAttached
+    public bool IsAttached => Connection is not null;
+
+    public MemberConnection? Connection
     {
         get
         {
             lock (_gate)
             {
-                return _connection is not null;
+                return _connection;
             }
         }
     }

@@ -69,6 +69,10 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     public Task<string> InspectAsync(MemberId member, string question, CancellationToken cancellation) =>
         _inspections.AskAsync(member, question, cancellation);
 
+    /// <inheritdoc cref="MemberInspections.AskJoinerAsync"/>
+    public Task<string> AskJoinerAsync(MemberSession joiner, ulong request, string question, CancellationToken cancellation) =>
+        _inspections.AskJoinerAsync(joiner, request, question, cancellation);
+
     /// <summary>Whether a member has neither asked to leave nor been seen to end.</summary>
     public bool IsStaying(MemberId member) => _sessions.IsStaying(member);
 

@@ -129,7 +129,8 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
     {
     }
 
-    public Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation) => Task.FromResult<string?>(null);
+    public Task<string?> FindObjectionAsync(MemberSession joiner, JoinGroup join, CancellationToken cancellation) =>
+        Task.FromResult<string?>(null);
 
     public void DeclareExit(MemberId member, ProcessIdentity process) => Declared.Enqueue(member);
 

@@ -8,10 +8,11 @@ namespace Cluster.Locks.Hosting;
 
 /// <summary>
 /// A joiner's admission question: can you reach me? Each member connects before the join is proposed, so a wrong address or a
-/// firewall refuses the joiner instead of stopping the group.
+/// firewall refuses the joiner instead of stopping the group. A daemon that can't reach a member puts the same question to
+/// the joiner, about that member.
 /// </summary>
 /// <param name="Joiner">Its node, and the endpoint that it advertises.</param>
-/// <param name="Session">Its listener's session, which tells it from any other listener.</param>
+/// <param name="Session">Its listener's session, which tells it from any other listener; 0 for any.</param>
 internal sealed record JoinProbe(LinkAddress Joiner, ulong Session)
 {
     // Not JSON: the Inspect function of release 0.6.0 throws on it, which is no objection. Any answer would be one.
@@ -62,7 +63,7 @@ internal sealed record JoinProbe(LinkAddress Joiner, ulong Session)
             EndPoint endPoint = otherPath ?? Joiner.ToEndPoint();
             ulong session = await LinkProbe.SessionAtAsync(self, Joiner.Node.Value, endPoint, deadline.Token)
                 .ConfigureAwait(false);
-            return session == Session ? null : "another lock manager answers there";
+            return Session == 0 || session == Session ? null : "another lock manager answers there";
         }
         catch (OperationCanceledException)
         {

@@ -67,6 +67,15 @@ public sealed class JoinProbeTests
         Assert.Equal(0, joiner.Logger.Count(4102));
     }
 
+    [Fact]
+    public async Task A_question_without_a_session_accepts_any_lock_manager_of_that_node()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2);
+
+        Assert.Empty(cluster.Cluster.Inspect(cluster.Cluster.Joined[1], $"reach 1 0 {cluster[0].EndPoint}"));
+        Assert.NotEmpty(cluster.Cluster.Inspect(cluster.Cluster.Joined[1], $"reach 3 0 {cluster[0].EndPoint}"));
+    }
+
     // Release 0.6.0 passes every question to this parser, and any answer to this one would refuse the joiner.
     [Fact]
     public void The_question_is_none_that_an_operator_could_ask()
