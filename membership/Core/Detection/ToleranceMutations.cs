@@ -105,4 +105,7 @@ public enum ToleranceMutations : long
 
     /// <summary>Leave the probing of a fence path to nodes that are no members (breaks readiness).</summary>
     KeepDeadProbers = 1L << 58,
+
+    /// <summary>Choose the side of a cut without the daemons' probes (breaks L3).</summary>
+    IgnoreProbedPaths = 1L << 59,
 }

@@ -20,6 +20,21 @@ public sealed class CutWitnessTests
         Assert.DoesNotContain(cuts.State.Cuts, cut => cut.From == 1);
     }
 
+    [Tier(Tier.Shipped)]
+    [Theory]
+    [InlineData(ToleranceMutations.None, 3U)]
+    [InlineData(ToleranceMutations.IgnoreProbedPaths, 2U)]
+    public void Only_the_probes_keep_a_healthy_end_with_the_higher_number(ToleranceMutations mutant, uint staying)
+    {
+        CutDriver cuts = new(mutant);
+        cuts.Join("a", 2, 3);
+
+        cuts.Cut([2], [3]);
+        Probe(cuts, [3]);
+
+        Assert.Equal([staying], cuts.NodesIn("a"));
+    }
+
     [Fact]
     public void A_witness_does_not_outweigh_the_larger_side()
     {

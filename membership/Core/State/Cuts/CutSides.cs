@@ -17,6 +17,11 @@ internal static class CutSides
     public static List<CutLink> Find(
         IEnumerable<GroupRecord> groups, Predicate<NodeId> hasLost, IEnumerable<MemberCut> probed, ToleranceMutations mutations)
     {
+        if (Mutants.IsOn(mutations, ToleranceMutations.IgnoreProbedPaths))
+        {
+            probed = [];
+        }
+
         List<CutLink> links = [];
         foreach (GroupRecord group in groups)
         {
