@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
@@ -15,6 +16,9 @@ internal sealed class IdleDisk(string folder, Func<long> syncs, Action<bool> tes
     private readonly byte[] _block = new byte[512];
     private SafeFileHandle? _file;
     private long _syncs;
+
+    /// <summary>ENFILE, EMFILE, ENOSPC or EDQUOT. The log's writes go on, because its file is open and allocated ahead.</summary>
+    public static bool IsShortage(int error) => error is 23 or 24 or 28 or 122;
 
     /// <summary>Blocks for as long as the disk does.</summary>
     public void Test()
@@ -35,7 +39,6 @@ internal sealed class IdleDisk(string folder, Func<long> syncs, Action<bool> tes
 
     private bool TrySync()
     {
-        const int NoSpace = 28;
         try
         {
             if (_file is null)
@@ -46,12 +49,11 @@ internal sealed class IdleDisk(string folder, Func<long> syncs, Action<bool> tes
             }
 
             RandomAccess.Write(_file, _block, 0);
-            return Libc.fdatasync(_file) == 0;
+            return Libc.fdatasync(_file) == 0 || IsShortage(Marshal.GetLastPInvokeError());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A full disk still takes the log's writes, because its files are allocated ahead.
-            return e.HResult == NoSpace;
+            return IsShortage(e.HResult);
         }
     }
 }

@@ -25,6 +25,14 @@ public sealed class IdleCheckTests
     }
 
     [Theory]
+    [InlineData(5, false)] // EIO
+    [InlineData(30, false)] // EROFS
+    [InlineData(24, true)] // EMFILE
+    [InlineData(122, true)] // EDQUOT
+    public void A_lack_of_quota_or_descriptors_is_no_hung_disk(int error, bool passes) =>
+        Assert.Equal(passes, IdleDisk.IsShortage(error));
+
+    [Theory]
     [InlineData(false, new[] { 0, 0, 0, 0 }, false)]
     [InlineData(true, new[] { 0, 0, 0 }, true)]
     [InlineData(false, new[] { 7, 7, 0, 0, 0 }, true)]
