@@ -15,8 +15,8 @@ PATH=/usr/bin:$PATH
 
 # From a copy: setuptools writes into the folder that it builds.
 install -D -m 644 -t "$work/clusterd" "$checkout"/api/Python/clusterd/{*.py,py.typed}
-install -m 644 -t "$work" "$checkout/LICENSE"
-sed "s/^version = \"0\"$/version = \"$version\"/" "$checkout/api/Python/pyproject.toml" >"$work/pyproject.toml"
+install -m 644 -t "$work" "$checkout/LICENSE" "$checkout/api/Python/pyproject.toml"
+sed -i "s/^__version__ = .*/__version__ = \"$version\"/" "$work/clusterd/__init__.py"
 if ! (cd "$work" && python3 -c 'from setuptools import build_meta; build_meta.build_wheel("dist")') >"$work/log" 2>&1 ||
   [ ! -f "$work/dist/$wheel" ]; then
   cat "$work/log" >&2

@@ -5,9 +5,12 @@ The manual's page is /usr/share/doc/clusterd/developing/python.md.
 
 from ._errors import ClusterError, EventsMissedError, LockBusyError, LockLostError, RefusedError, UnavailableError
 from ._held import HeldLock
-from ._locks import Locks, Mode
+from ._locks import Locks
 from ._membership import Event, Membership, Node, Snapshot
+from ._request import Mode
 from ._scope import LockScope
+
+__version__ = "0.9.0"
 
 __all__ = [
     "ClusterError",

@@ -1,5 +1,7 @@
 """Holds a lock while a function's body runs. That of a coroutine or a generator runs only after the call has returned."""
 
+from __future__ import annotations
+
 import contextlib
 import functools
 import inspect
@@ -21,7 +23,7 @@ _MANAGERS: list[_Function] = [contextlib.contextmanager, contextlib.asynccontext
 
 
 def decorate(lock: _Lock, function: Any) -> Any:
-    if isinstance(function, staticmethod | classmethod):
+    if isinstance(function, (staticmethod, classmethod)):
         return type(function)(decorate(lock, function.__func__))
     for manager in _MANAGERS:
         if inspect.isfunction(function) and function.__code__ is manager(iter).__code__:
@@ -44,31 +46,53 @@ def _lock_coroutine(lock: _Lock, function: _Function) -> _Function:
 
 def _lock_generator(lock: _Lock, function: _Function) -> _Function:
     def locked(*arguments: Any, **options: Any) -> Generator[Any, Any, Any]:
-        with lock():
-            return (yield from function(*arguments, **options))
+        with lock() as held, contextlib.closing(_delegate(function(*arguments, **options))) as inner:
+            step: _Function = inner.send
+            sent = None
+            while True:
+                held.check()
+                try:
+                    value = step(sent)
+                except StopIteration as end:
+                    return end.value
+                try:
+                    step, sent = inner.send, (yield value)
+                except GeneratorExit:
+                    raise
+                except BaseException as error:
+                    step, sent = inner.throw, error
 
     return locked
 
 
+def _delegate(iterator: Any) -> Generator[Any, Any, Any]:
+    return (yield from iterator)
+
+
 def _lock_async_generator(lock: _Lock, function: _Function) -> _Function:
     async def locked(*arguments: Any, **options: Any) -> AsyncGenerator[Any, Any]:
-        async with lock():
+        async with lock() as held:
             inner = function(*arguments, **options)
             step = _first_step(inner)
-            while True:
-                try:
-                    value = await step
-                except StopAsyncIteration:
-                    return
-                try:
-                    sent = yield value
-                except GeneratorExit:
+            try:
+                while True:
+                    try:
+                        value = await step
+                    except StopAsyncIteration:
+                        return
+                    try:
+                        sent = yield value
+                    except GeneratorExit:
+                        raise
+                    except BaseException as error:
+                        held.check()
+                        step = inner.athrow(error)
+                    else:
+                        held.check()
+                        step = inner.__anext__() if sent is None else inner.asend(sent)
+            finally:
+                if hasattr(inner, "aclose"):
                     await inner.aclose()
-                    return
-                except BaseException as error:
-                    step = inner.athrow(error)
-                else:
-                    step = anext(inner) if sent is None else inner.asend(sent)
 
     return locked
 
@@ -78,7 +102,7 @@ def _first_step(generator: AsyncIterator[Any]) -> Awaitable[Any]:
     hooks = sys.get_asyncgen_hooks()
     sys.set_asyncgen_hooks(None, lambda _: None)
     try:
-        return anext(generator)
+        return generator.__anext__()
     finally:
         sys.set_asyncgen_hooks(*hooks)
 
@@ -122,7 +146,7 @@ def _locker_of(function: Any, unwraps: bool) -> _Locker | None:
 
 
 def _locker_of_result(result: object, expected: _Locker | None) -> _Locker | None:
-    if inspect.isawaitable(result) and (isinstance(result, Coroutine | Generator) or expected is _lock_coroutine):
+    if inspect.isawaitable(result) and (isinstance(result, (Coroutine, Generator)) or expected is _lock_coroutine):
         return _lock_coroutine
     if isinstance(result, AsyncIterator if expected is _lock_async_generator else AsyncGenerator):
         return _lock_async_generator

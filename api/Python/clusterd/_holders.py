@@ -1,12 +1,16 @@
 """Reports the sessions that this process has stopped using, where lockd did not confirm their Goodbye."""
 
+from __future__ import annotations
+
+import _thread
 import contextlib
 import os
 import socket
 import threading
 import time
 
-from ._wire import Connection, Message, connect, encode
+from ._link import Link, wait_for
+from ._wire import Message, connect, encode
 
 _LOCKD_TIMEOUT_S = 15.0
 _DAEMON_TIMEOUT_S = 2.0
@@ -17,7 +21,10 @@ class Holders:
 
     def __init__(self) -> None:
         self._reset()
-        os.register_at_fork(after_in_child=self._reset)
+
+    def follow_fork(self) -> None:
+        if self._process != os.getpid():
+            self._reset()
 
     def add(self, space: bytes, welcome: Message) -> None:
         """Counts a session, before it asks for a lock."""
@@ -29,10 +36,12 @@ class Holders:
         with self._gate:
             self._used.pop(identity(welcome), None)
         if not is_confirmed and welcome.number("holder_scope"):
-            threading.Thread(target=self._report, args=(path, space, welcome), name="lockd release", daemon=True).start()
+            with contextlib.suppress(RuntimeError):  # Without a thread, the exit of the process releases it.
+                _thread.start_new_thread(self._report, (path, space, welcome, os.getpid()))
 
     def _reset(self) -> None:
-        self._gate = threading.Lock()
+        self._process = os.getpid()
+        self._gate = threading.RLock()
         self._used: dict[tuple[int, int], tuple[bytes, Message]] = {}
 
     def _is_last(self, space: bytes, welcome: Message) -> bool:
@@ -40,20 +49,25 @@ class Holders:
         return not any(
             (used_space, used.text("stop_socket")) == (space, welcome.text("stop_socket"))
             and used.number("member") <= welcome.number("member")
-            for used_space, used in self._used.values()
+            for used_space, used in self._used.copy().values()
         )
 
-    def _report(self, path: str, space: bytes, welcome: Message) -> None:
+    def _report(self, path: str, space: bytes, welcome: Message, process: int) -> None:
         pause, was_declined = 0.05, False
-        while True:
-            with contextlib.suppress(OSError), contextlib.closing(Connection(path, _LOCKD_TIMEOUT_S)) as lockd:
+        while os.getpid() == process:  # A green thread survives a fork.
+            with contextlib.suppress(OSError):
+                lockd = Link(path)
                 # Only a lockd without a record of the session needs is_last. It is decided after connecting: if this is a
                 # later lockd, the former one can grant nothing more.
                 with self._gate:
                     is_last = was_declined and self._is_last(space, welcome)
                 member, session = welcome.number("member"), welcome.number("session")
                 lockd.send(release_holder=encode("ReleaseHolder", member=member, sessions=session, is_last=is_last))
-                if (answer := lockd.receive()).kind == "HolderReleased":
+                wait_for(lockd, _LOCKD_TIMEOUT_S)
+                if os.getpid() != process:
+                    return
+                lockd.read()
+                if lockd.received and (answer := lockd.received[0]).kind == "HolderReleased":
                     if answer.number("is_done"):
                         return
                     was_declined = True

@@ -1,254 +1,287 @@
-"""One lock in a session of its own, from the request through replays to the release (lockd.proto)."""
+"""One session with lockd, from the greeting through replays to the goodbye (lockd.proto)."""
 
-import inspect
-import os
-import threading
+from __future__ import annotations
+
+import itertools
 import time
-from collections.abc import Callable
+from collections.abc import Generator, Iterator
 
 from ._errors import ClusterError, LockBusyError, RefusedError, UnavailableError
 from ._holders import HOLDERS, identity, is_daemon_stopping
+from ._link import Link
+from ._record import Record
+from ._request import Request
+from ._table import Table
 from ._waits import Flag
-from ._wire import Connection, Message, encode
+from ._wire import Address, Message, encode
 
 _NOT_AVAILABLE = 1
+_ANSWERED = 1
+_LOCKS_PER_REPLAY = 100
 _PAUSE_S = 0.05
-_CALLBACK_TIMEOUT_S = 1.0
+_TICK_S = 0.25
+_TRY_WITHOUT_LOCKD_S = 0.2
+_MIN_GREETING_S = 1.0
+IDLE_S = 60.0
 
-# Their children run a program or a function of their own, and never return into the holder's code.
-_SPAWNERS = {"asyncio", "billiard", "multiprocess", "multiprocessing", "os", "socketserver", "subprocess"}
-
-_open: set["Session"] = set()
+LOST: set[Session] = set()
 
 
 class Session:
-    """A thread of its own speaks the protocol, so an exception in the caller, such as KeyboardInterrupt, can't cut a step short.
+    """Its steps yield how long to wait for `link`. It keeps a lock until the release, also a lost one, which may be in use."""
 
-    It keeps a granted lock until `close`, also a lost one: the caller may still be working.
-    """
-
-    def __init__(self, path: str, space: str, take: bytes, connect_timeout: float, on_lost: Callable[[str], object] | None):
-        self.answered = Flag()  # Then there is `held` or `error`.
-        self.lost = threading.Event()
-        self.wanted = threading.Event()
-        self.draining = threading.Event()
-        self.finished = Flag()
-        self.closed = threading.Event()
-        self.held: Message | None = None
-        self.error: ClusterError | None = None
-        self.problem: str | None = f"lockd at {path} did not answer"  # None while lockd has the request.
-        self.of_task: tuple[object, int] | None = None  # If a coroutine has asked: its loop and lock, and the mode.
-        self._process = os.getpid()
-        self._path = path
-        self._space = space.encode()
-        self._take = take
-        self._connect_timeout = connect_timeout
-        self._on_lost = on_lost
+    def __init__(self, address: Address) -> None:
+        self.address = address
+        self.table = Table()
+        self.numbers = itertools.count(1)
+        self.draining = Flag()
+        self.link: Link | None = None
+        self.problem = f"lockd at {address[0]} did not answer"
+        self._path, self._space = address[0], address[1].encode()
         self._welcomes: list[Message] = []  # The session's own, then those of attempts to replay it.
         self._window_s = 0.0
+        self._expected_until = 0.0  # Until then lockd counts as restarting.
+        self._used_at = time.monotonic()
         self._is_confirmed = False
-        self._gate = threading.RLock()  # Orders `close` with changes of the two below.
-        self._connection: Connection | None = None
-        self._is_attached = False
 
-    def start(self) -> None:
-        _open.add(self)
-        threading.Thread(target=self._run, name="lockd session", daemon=True).start()
+    def inherit(self, welcome: Message, grants: list[Request]) -> None:
+        """Goes on with the session of the program that this process ran before `exec`."""
+        self._count(welcome)
+        self.table.requests.update((each.number, each) for each in grants)
+        self._begin(welcome)
+        self._lose(UnavailableError("it was taken before exec"))
+        self.table.owed.add("")  # Stands for the requests that were waiting.
 
-    def close(self) -> None:
-        """The caller does not use or want the lock any more. It does not wait, and may be repeated."""
-        if os.getpid() != self._process:
-            self.disown()  # A fork in C code runs no hook.
-            return
-        with self._gate:
-            self.closed.set()
-            if self._connection and self._is_attached:
-                self._connection.send(goodbye=b"")
-            elif self._connection:
-                self._connection.hang_up()
-
-    def disown(self) -> bool:
-        """Ends the session in a forked child, and leaves the connection to the parent. Returns whether that loses a lock."""
-        if self not in _open:
-            return False
-        _open.discard(self)
-        for event in (self.answered, self.lost, self.wanted, self.draining, self.finished, self.closed):
-            was_set = event.is_set()
-            type(event).__init__(event)  # A thread that the child lacks may have held the event's mutex.
-            if was_set:
-                event.set()
-        self.finished.set()
-        return self._note_failure(UnavailableError(f"it belongs to process {self._process}; a child must take its own"))
-
-    def call_on_lost(self, wait_s: float = 0) -> None:
-        if self._on_lost:
-            # On another thread, so that it may release the lock.
-            thread = threading.Thread(target=self._on_lost, args=(str(self.error),), name="lock lost", daemon=True)
-            thread.start()
-            thread.join(wait_s)
-
-    def _run(self) -> None:
+    def steps(self) -> Iterator[float]:
         try:
-            self._request()
-            while self.held and not self.closed.is_set() and not self.error:
-                self._read(self._replay(self.held))
-        except Exception as error:
-            self._fail(error if isinstance(error, ClusterError) else ClusterError(f"the client failed: {error!r}"))
-        self._disconnect()
-        self.closed.wait()
-        self._forget()
-        self.finished.set()
-        _open.discard(self)
-
-    def _request(self) -> None:
-        """Asks each lockd in turn, until one answers. Returns when that connection has ended."""
-        deadline = time.monotonic() + self._connect_timeout
-        while not self.closed.is_set():
-            try:
-                connection, answer = self._greet(None, max(deadline - time.monotonic(), 1.0))
-                if answer.kind == "Welcome":
-                    connection.send(take_lock=self._take)
-                    self._read(connection)
-                    if self.answered.is_set():
-                        return
-                    self._forget()
-                    deadline = time.monotonic() + max(self._connect_timeout, self._window_s)
-                elif answer.number("may_retry"):
-                    self.problem = answer.text("reason")
+            while not self._is_over():
+                if self.table.held():
+                    yield from self._replay()
                 else:
-                    raise RefusedError(answer.text("reason"))
-            except PermissionError as error:
-                raise RefusedError(f"cannot open {self._path}: {error.strerror}; join the group lockd") from error
-            except OSError as error:
-                self.problem = f"cannot reach lockd at {self._path}: {error}"
-            if time.monotonic() >= deadline:
-                raise UnavailableError(self.problem)
-            self.closed.wait(_PAUSE_S)
+                    self._forget()
+                    yield from self._open()
+                if self.table.link:
+                    yield from self._serve(self.table.link)
+                self._disconnect()
+        except Exception as error:
+            self._disconnect()
+            self.fail(ClusterError(f"the client failed: {error!r}"))
+            while not self._is_over():
+                yield _TICK_S
+        self._forget()
+        LOST.discard(self)
 
-    def _replay(self, held: Message) -> Connection:
-        former = self._welcomes[0]
-        resume = encode("Resume", member=former.number("member"), session=former.number("session"))
-        lock = encode("ReplayedLock", take=self._take, held=held.data, operations=1)
-        left = self._window_s
-        while left > 0 and not self.closed.is_set():
-            began = time.monotonic()
-            try:
-                connection, answer = self._greet(resume, left)
-                if (welcome := answer).kind == "Welcome":
-                    connection.send(replay_locks=encode("ReplayLocks", locks=lock, is_last=True))
-                    answer = _expect(connection, "Replayed")
-                if answer.kind == "Replayed":
-                    self._forget(successor=welcome)
-                    return connection
-                self.problem = f"lockd refused the replay: {answer.text('reason')}"
-                if answer.number("is_final"):
-                    break
-            except OSError as error:
-                self.problem = f"lockd at {self._path} did not return within {self._window_s:g} s: {error}"
-            if is_daemon_stopping(former):
-                raise UnavailableError("clusterd is stopping")
-            left -= time.monotonic() - began + _PAUSE_S  # If this process is paused while it sleeps, that does not count.
-            self.closed.wait(_PAUSE_S)
-        raise UnavailableError(self.problem)
+    def fail(self, error: ClusterError) -> None:
+        self.table.is_retired = True
+        self._fail_waiting(error)
+        self._lose(error)
 
-    def _greet(self, resume: bytes | None, timeout: float) -> tuple[Connection, Message]:
-        self._disconnect()
-        connection = Connection(self._path, timeout)
-        with self._gate:
-            self._connection = connection
-            if self.closed.is_set():
-                self.close()
-        connection.send(hello=encode("Hello", version=1, space=self._space, confirm_goodbye=True, can_resume=True, resume=resume))
-        answer = _expect(connection, "Welcome")
-        if answer.kind == "Welcome":
-            HOLDERS.add(self._space, answer)
-            self._welcomes.append(answer)
-        return connection, answer
+    def _is_over(self) -> bool:
+        table = self.table
+        table.settle()
+        if not table.requests and time.monotonic() - self._used_at > IDLE_S:
+            table.is_retired = True
+        return table.is_retired and not table.requests
 
-    def _read(self, connection: Connection) -> None:
-        """Handles an open session's messages until its connection ends."""
-        connection.socket.settimeout(None)
-        self._window_s = self._welcomes[0].number("replay_window_ms") / 1000
-        with self._gate:
-            self._is_attached, self.problem = True, None
+    def _open(self) -> Iterator[float]:
+        if not self.table.waiting():
+            yield _TICK_S
+            return
         try:
-            while (message := connection.receive()).kind != "HolderReleased":
-                self._handle(connection, message)
-            self._is_confirmed = bool(message.number("is_done"))
+            link, answer = yield from self._greet(None, float("inf"))
+            if answer.kind == "Welcome":
+                self._begin(answer)
+                self.table.attach(link, [])
+                return
+            self.problem = answer.text("reason")
+            if not answer.number("may_retry"):
+                self._fail_waiting(RefusedError(self.problem))
+        except PermissionError as error:
+            self._fail_waiting(RefusedError(f"cannot open {self._path}: {error.strerror}; join the group lockd"))
+        except OSError as error:
+            self.problem = f"cannot reach lockd at {self._path}: {error}"
+        self._expire(is_absent=not self.link and time.monotonic() > self._expected_until)
+        self._disconnect()
+        yield _PAUSE_S
+
+    def _replay(self) -> Iterator[float]:
+        former, left = self._welcomes[0], self._window_s
+        if self in LOST:
+            # Only a replay can release some locks of a session without a connection. The others stay lost.
+            if not (self.table.owed and self._window_s and (yield from self._try_replay(former, left))):
+                yield _TICK_S
+            return
+        while left > 0 and self._window_s:
+            began = time.monotonic()
+            if not self.table.held() or (yield from self._try_replay(former, left)):
+                return
+            if is_daemon_stopping(former):
+                self.problem = "clusterd is stopping"
+                break
+            self._expire()
+            self.table.settle()
+            tried = time.monotonic()
+            yield _PAUSE_S
+            left -= min(time.monotonic(), tried + _PAUSE_S) - began  # A pause of this process while it sleeps does not count.
+        self._lose(UnavailableError(self.problem))
+
+    def _try_replay(self, former: Message, timeout: float) -> Generator[float, None, bool]:
+        deadline = time.monotonic() + timeout
+        try:
+            resume = encode("Resume", member=former.number("member"), session=former.number("session"))
+            link, answer = yield from self._greet(resume, deadline)
+            held = self.table.held()
+            if (welcome := answer).kind == "Welcome":
+                for at in range(0, len(held) or 1, _LOCKS_PER_REPLAY):
+                    end = at + _LOCKS_PER_REPLAY
+                    locks = (encode("ReplayedLock", take=each.take, held=each.held, operations=1) for each in held[at:end])
+                    listed = b"".join(encode("ReplayLocks", locks=each) for each in locks)
+                    link.send(replay_locks=listed + encode("ReplayLocks", is_last=end >= len(held)))
+                answer = yield from self._expect(link, "Replayed", time.monotonic() + timeout)
+            if answer.kind == "Replayed":
+                self._forget(successor=welcome)
+                self._begin(welcome)
+                self.table.attach(link, held)
+                return True
+            self.problem = f"lockd refused the replay: {answer.text('reason')}"
+            if answer.number("is_final"):
+                self._window_s = 0
+        except OSError as error:
+            self.problem = f"lockd at {self._path} has not returned (its replay window is {self._window_s:g} s): {error}"
+        self._disconnect()
+        return False
+
+    def _greet(self, resume: bytes | None, deadline: float) -> Generator[float, None, tuple[Link, Message]]:
+        link = self.link = Link(self._path)
+        abilities = {"confirm_goodbye": True, "can_resume": True, "answers_glimpses": True}
+        link.send(hello=encode("Hello", version=1, space=self._space, resume=resume, **abilities))
+        answer = yield from self._expect(link, "Welcome", deadline)
+        if answer.kind == "Welcome":
+            self._count(answer)
+        return link, answer
+
+    def _expect(self, link: Link, kind: str, deadline: float) -> Generator[float, None, Message]:
+        began = time.monotonic()
+        while not link.received:
+            if time.monotonic() > began + _MIN_GREETING_S:
+                self.problem = f"lockd at {self._path} did not answer"
+                self._expire()
+            self.table.settle()
+            if time.monotonic() > deadline or not self.table.requests:
+                raise TimeoutError("it did not answer")
+            yield _TICK_S
+            link.read()
+        if (answer := link.received.popleft()).kind not in (kind, "Refused"):
+            raise ConnectionError(f"it answered {answer.kind}, not {kind}")
+        return answer
+
+    def _serve(self, link: Link) -> Iterator[float]:
+        """Handles an open session's messages until its connection ends."""
+        self.problem = f"lock space '{self.address[1]}' did not answer; see 'clusterctl status'"
+        try:
+            while True:
+                while link.received:
+                    if (message := link.received.popleft()).kind == "HolderReleased":
+                        self._is_confirmed = bool(message.number("is_done"))
+                        return
+                    self._handle(link, message)
+                if self._is_over() and self.table.link:
+                    self.table.link = None
+                    link.send(goodbye=b"")
+                yield _TICK_S
+                link.read()
         except OSError as error:
             self.problem = f"the connection to lockd ended: {error}"
-        self._disconnect()
+        self._expected_until = time.monotonic() + self._window_s
+        for request in self.table.waiting():
+            request.away_since = None
+            if request.number in link.asked:
+                request.connect_timeout = max(request.connect_timeout, self._window_s)
 
-    def _handle(self, connection: Connection, message: Message) -> None:
-        match message.kind:
-            case "Granted":
-                self.held = message.inner("held")
-                self.answered.set()
-            case "Failed":
-                is_busy = message.number("failure") == _NOT_AVAILABLE and not message.number("is_refused")
-                self._fail((LockBusyError if is_busy else RefusedError)(message.text("text")))
-            case "Ended" if not self.answered.is_set() and not self._window_s:
-                raise ConnectionAbortedError(message.text("reason"))  # Without replay, this is also how a restart looks.
-            case "Ended":
-                self._fail(UnavailableError(message.text("reason")))
-            case "Blocking":
-                self.wanted.set()
-            case "Draining" if message.number("is_on"):
-                self.draining.set()
-            case "Draining":
-                self.draining.clear()
-            case "Restarting":
-                self._window_s = message.number("wait_ms") / 1000
-                with self._gate:
-                    self._is_attached = False
-                    connection.send(detach=b"")
+    def _handle(self, link: Link, message: Message) -> None:
+        kind, table = message.kind, self.table
+        if kind in ("Granted", "Failed", "Blocking"):
+            self._used_at = time.monotonic()
+            if request := table.requests.get(message.number("lock")):
+                self._answer(request, message)
+        elif kind == "AskValue" and table.link:
+            table.settle()  # A release is not confirmed. Instead a try waits for this answer, which follows all releases.
+            reply = _ANSWERED if message.number("lock") in table.requests else None
+            link.send(present_value=encode("PresentValue", question=message.number("question"), reply=reply))
+        elif kind == "Ended":
+            error = UnavailableError(message.text("reason"))
+            table.is_retired = True
+            for request in table.waiting():
+                if self._window_s and request.number in link.asked:  # Without replay, this is also how a restart looks.
+                    request.fail(error)
+            self._lose(error)
+        elif kind == "Draining" and message.number("is_on"):
+            if table.held():
+                table.retire()  # lockd serves a session while it holds any lock, so overlapping locks would prevent the drain.
+            self.draining.set()
+        elif kind == "Draining":
+            self.draining.clear()
+        elif kind == "Restarting" and table.link:
+            self._window_s = message.number("wait_ms") / 1000
+            table.link = None
+            link.send(detach=b"")
 
-    def _fail(self, error: ClusterError) -> None:
-        if self._note_failure(error):
-            self.call_on_lost()
+    def _answer(self, request: Request, message: Message) -> None:
+        if message.kind == "Blocking":
+            request.wanted.set()
+        elif request.answered.is_set():
+            return  # It was sent to another session, and its caller releases it here.
+        elif message.kind == "Granted":
+            held = message.inner("held")
+            request.token, request.held = held.number("token"), held.data
+            if self.table.record:
+                self.table.record.add(request)
+                if request.is_released:
+                    self.table.record.remove(request.number)
+            request.answered.set()
+        elif message.number("failure") == _NOT_AVAILABLE and not message.number("is_refused"):
+            request.fail(LockBusyError(f"it has another holder; see 'clusterctl locks {self.address[1]} --resources'"))
+        else:
+            request.fail(RefusedError(message.text("text") or f"lockd answered with failure {message.number('failure')}"))
 
-    def _note_failure(self, error: ClusterError) -> bool:
-        if self.error or self.closed.is_set():
-            return False
-        self.error = error
-        self.answered.set()
-        if self.held:
-            self.lost.set()
-        return self.lost.is_set()
+    def _expire(self, is_absent: bool = False) -> None:
+        """Fails the requests that have waited long enough for a lockd."""
+        now = time.monotonic()
+        for request in self.table.waiting():
+            request.away_since = request.away_since or now
+            waited = now - request.away_since
+            if waited >= request.connect_timeout or (is_absent and request.is_try and waited >= _TRY_WITHOUT_LOCKD_S):
+                request.fail(UnavailableError(self.problem))
+
+    def _fail_waiting(self, error: ClusterError) -> None:
+        for request in self.table.waiting():
+            request.fail(error)
+
+    def _lose(self, error: ClusterError) -> None:
+        LOST.add(self)
+        self.table.lose(error)
+
+    def _count(self, welcome: Message) -> None:
+        HOLDERS.add(self._space, welcome)
+        self._welcomes.append(welcome)
+
+    def _begin(self, welcome: Message) -> None:
+        self._window_s = welcome.number("replay_window_ms") / 1000
+        self.table.record = Record(self.address, welcome, self.table.held())
 
     def _disconnect(self) -> None:
-        with self._gate:
-            if self._connection:
-                self._connection.close()
-            self._connection, self._is_attached = None, False
+        link, self.link, self.table.link = self.link, None, None
+        if link:
+            link.hang_up()
 
     def _forget(self, successor: Message | None = None) -> None:
-        """Gives up all sessions but the one that has taken over the lock."""
+        """Gives up all of lockd's sessions but the one that has taken over the locks."""
         for key, welcome in {identity(each): each for each in self._welcomes}.items():
             if not successor or key != identity(successor):
                 HOLDERS.remove(self._path, self._space, welcome, self._is_confirmed)
         self._welcomes = [successor] if successor else []
-
-
-def task_modes(place: object) -> list[int]:
-    """The modes in which the tasks of one loop hold or await one lock."""
-    return [each.of_task[1] for each in list(_open) if each.of_task and each.of_task[0] == place and not each.closed.is_set()]
-
-
-def _expect(connection: Connection, kind: str) -> Message:
-    answer = connection.receive()
-    if answer.kind not in (kind, "Refused"):
-        raise ConnectionError(f"it answered {answer.kind}, not {kind}")
-    return answer
-
-
-def _after_fork() -> None:
-    lost = [session for session in list(_open) if session.disown()]
-    caller = frame.f_back if (frame := inspect.currentframe()) else None
-    # A callback is written to stop the holder's work. In a worker it would stop work that the parent's lock still protects.
-    if not caller or str(caller.f_globals.get("__name__")).partition(".")[0] not in _SPAWNERS:
-        for session in lost:
-            session.call_on_lost(_CALLBACK_TIMEOUT_S)  # A daemon forks again at once, which would cut the callback short.
-
-
-os.register_at_fork(after_in_child=_after_fork)
+        if self.table.record:
+            self.table.record.close()
+        if not successor:
+            self.table.owed.clear()
+            self.draining.clear()

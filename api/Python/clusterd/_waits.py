@@ -1,63 +1,63 @@
 """Lets a thread and a coroutine share the steps of a request, and wait between them each in its own way."""
 
+from __future__ import annotations
+
 import asyncio
 import contextlib
 import threading
-from collections.abc import Callable, Generator
-from typing import TypeVar, cast
+from collections.abc import Callable, Iterator
+from typing import Optional
 
-_T = TypeVar("_T")
+running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop
 
 
 class Flag(threading.Event):
-    """An event that a coroutine can wait for without a thread."""
+    """An event that a coroutine can wait for too. It has no mutex that an exception or a fork could leave locked."""
 
     def __init__(self) -> None:
-        super().__init__()
+        self._flag = False
         self._wakers: list[Callable[[], object]] = []
 
     def set(self) -> None:
-        super().set()
-        while self._wakers:
-            with contextlib.suppress(RuntimeError):  # The loop is closed.
-                self._wakers.pop()()
+        self._flag = True
+        for wake in self._wakers[:]:
+            with _ALREADY_OVER:
+                wake()
 
-    async def wait_async(self, timeout: float | None) -> None:
+    def clear(self) -> None:
+        self._flag = False
+
+    def wait(self, timeout: float | None = None) -> bool:
+        gate = threading.Lock()
+        gate.acquire()
+        self._wakers.append(wake := gate.release)
+        try:
+            return self._flag or gate.acquire(True, -1 if timeout is None else min(max(timeout, 0), threading.TIMEOUT_MAX))
+        finally:
+            self._wakers.remove(wake)
+
+    async def wait_async(self, timeout: float | None) -> bool:
         loop = asyncio.get_running_loop()
         woken = loop.create_future()
-        self._wakers.append(lambda: loop.call_soon_threadsafe(woken.set_result, None))
-        if not self.is_set():
-            await asyncio.wait([woken], timeout=timeout)
+
+        def end() -> None:
+            if not woken.done():
+                woken.set_result(None)
+
+        self._wakers.append(wake := lambda: loop.call_soon_threadsafe(end))
+        timer = None if timeout is None else loop.call_later(timeout, end)
+        try:
+            if self._flag:
+                loop.call_soon(end)  # A task that locks in a loop must not starve the others.
+            await woken
+            return self._flag
+        finally:
+            self._wakers.remove(wake)
+            if timer:
+                timer.cancel()
 
 
-# Yields each flag that it waits for, with a timeout. It is closed if that wait is interrupted or cancelled.
-Steps = Generator[tuple[Flag, float | None], None, _T]
+_ALREADY_OVER = contextlib.suppress(RuntimeError)  # The waiter was woken before, or its loop is closed.
 
-
-def running_loop() -> asyncio.AbstractEventLoop | None:
-    try:
-        return asyncio.get_running_loop()
-    except RuntimeError:
-        return None
-
-
-def run_blocking(steps: Steps[_T]) -> _T:
-    try:
-        while True:
-            flag, timeout = next(steps)
-            flag.wait(timeout)
-    except StopIteration as end:
-        return cast(_T, end.value)
-    finally:
-        steps.close()
-
-
-async def run_async(steps: Steps[_T]) -> _T:
-    try:
-        while True:
-            flag, timeout = next(steps)
-            await flag.wait_async(timeout)
-    except StopIteration as end:
-        return cast(_T, end.value)
-    finally:
-        steps.close()
+# Yields each flag that it waits for, with a timeout.
+Steps = Iterator[tuple[Flag, Optional[float]]]

@@ -3,9 +3,13 @@
 The messages are encoded here, so that the package depends on no version of the protobuf runtime.
 """
 
-import contextlib
+from __future__ import annotations
+
 import socket
 import struct
+from collections.abc import Callable
+
+Address = tuple[str, str]  # lockd's socket, and a lock space.
 
 _VARINT, _FIXED64, _BYTES, _FIXED32 = 0, 1, 2, 5
 _HEADER = struct.Struct("<II")
@@ -13,7 +17,16 @@ _MAX_MESSAGE_BYTES = 65536
 
 # Field numbers by message. A test compares them with lockd.proto.
 FIELDS = {
-    "ClientMessage": {"hello": 1, "take_lock": 2, "goodbye": 7, "release_holder": 9, "replay_locks": 20, "detach": 21},
+    "ClientMessage": {
+        "hello": 1,
+        "take_lock": 2,
+        "release_lock": 4,
+        "goodbye": 7,
+        "release_holder": 9,
+        "replay_locks": 20,
+        "detach": 21,
+        "present_value": 41,
+    },
     "ServerMessage": {
         "welcome": 1,
         "refused": 2,
@@ -25,14 +38,19 @@ FIELDS = {
         "holder_released": 10,
         "replayed": 20,
         "restarting": 21,
+        "ask_value": 41,
     },
-    "Hello": {"version": 1, "space": 2, "confirm_goodbye": 3, "can_resume": 20, "resume": 21},
+    "Hello": {"version": 1, "space": 2, "confirm_goodbye": 3, "can_resume": 20, "resume": 21, "answers_glimpses": 40},
     "Welcome": {"session": 2, "member": 3, "holder_scope": 5, "replay_window_ms": 20, "stop_socket": 29},
     "Refused": {"reason": 1, "is_final": 20, "may_retry": 95},
     "TakeLock": {"lock": 1, "resource": 2, "mode": 3, "flags": 4, "no_notice_timeout": 50},
-    "Granted": {"held": 2},
+    "ReleaseLock": {"lock": 1},
+    "Blocking": {"lock": 1},
+    "AskValue": {"question": 1, "lock": 2},
+    "PresentValue": {"question": 1, "reply": 2},
+    "Granted": {"lock": 1, "held": 2},
     "Held": {"token": 2},
-    "Failed": {"failure": 2, "text": 3, "is_refused": 5},
+    "Failed": {"lock": 1, "failure": 2, "text": 3, "is_refused": 5},
     "Draining": {"is_on": 1},
     "Ended": {"reason": 1},
     "Restarting": {"wait_ms": 1},
@@ -42,6 +60,8 @@ FIELDS = {
     "ReleaseHolder": {"member": 1, "sessions": 2, "is_last": 3},
     "HolderReleased": {"is_done": 1},
 }
+_TYPES = {name: name.title().replace("_", "") for fields in FIELDS.values() for name in fields}
+_SERVER_KINDS = {field: _TYPES[name] for name, field in FIELDS["ServerMessage"].items()}
 
 
 def encode(kind: str, **fields: int | bytes | None) -> bytes:
@@ -56,6 +76,20 @@ def encode(kind: str, **fields: int | bytes | None) -> bytes:
     return data
 
 
+# Every lock needs these three, so they are written out. A test compares them with `encode`.
+def encode_take(number: int, name: bytes, mode: int, is_try: bool) -> bytes:
+    return b"\x08%b\x12%c%b\x18%c\x20%c\x90\x03\x01" % (_varint(number), len(name), name, mode, is_try)
+
+
+def take_frame(take: bytes) -> bytes:
+    return frame(b"\x12%c%b" % (len(take), take))
+
+
+def release_frame(number: int) -> bytes:
+    lock = _varint(number)
+    return frame(b"\x22%c\x08%b" % (len(lock) + 1, lock))
+
+
 class Message:
     """A received message. A field that is absent has its default value."""
 
@@ -67,7 +101,7 @@ class Message:
         at = 0
         while at < len(data):
             tag, at = _read_varint(data, at)
-            field, form = divmod(tag, 8)
+            field, form = tag >> 3, tag & 7
             size = 0
             if form == _VARINT:
                 self._numbers[field], at = _read_varint(data, at)
@@ -89,53 +123,35 @@ class Message:
     def text(self, name: str) -> str:
         return self._bytes.get(FIELDS[self.kind][name], b"").decode(errors="replace")
 
-    def inner(self, name: str) -> "Message":
+    def inner(self, name: str) -> Message:
         """The message in a field that is named after its type."""
-        return Message(name.title().replace("_", ""), self._bytes.get(FIELDS[self.kind][name], b""))
+        return Message(_TYPES[name], self._bytes.get(FIELDS[self.kind][name], b""))
 
-    def choice(self) -> "Message | None":
-        """The message in a oneof; None if this client does not know its kind."""
-        return next((self.inner(name) for name, field in FIELDS[self.kind].items() if field in self._bytes), None)
+    def choice(self) -> Message | None:
+        """The message in a ServerMessage; None if this client does not know its kind."""
+        for field, data in self._bytes.items():
+            if field in _SERVER_KINDS:
+                return Message(_SERVER_KINDS[field], data)
+        return None
 
 
-class Connection:
-    """A connection to lockd. Every failure is an OSError."""
+def frame(body: bytes) -> bytes:
+    return _HEADER.pack(len(body), crc32c(body)) + body
 
-    def __init__(self, path: str, timeout: float | None) -> None:
-        self.socket = connect(path, timeout)
 
-    def send(self, **kind: bytes) -> None:
-        """A failure shows in `receive`, after the messages that may explain it."""
-        body = encode("ClientMessage", **kind)
-        try:
-            self.socket.sendall(_HEADER.pack(len(body), crc32c(body)) + body, socket.MSG_NOSIGNAL)
-        except OSError:
-            self.hang_up()
-
-    def receive(self) -> Message:
-        while True:
-            size, checksum = _HEADER.unpack(self._read(_HEADER.size))
-            if size > _MAX_MESSAGE_BYTES or crc32c(body := self._read(size)) != checksum:
-                raise _malformed()
-            if message := Message("ServerMessage", body).choice():
-                return message
-
-    def hang_up(self) -> None:
-        """Ends another thread's `receive`. Unlike closing, it also works if a forked child has the socket."""
-        with contextlib.suppress(OSError):
-            self.socket.shutdown(socket.SHUT_RDWR)
-
-    def close(self) -> None:
-        self.hang_up()
-        self.socket.close()
-
-    def _read(self, size: int) -> bytes:
-        data = b""
-        while len(data) < size:
-            if not (more := self.socket.recv(size - len(data))):
-                raise ConnectionResetError("lockd closed the connection")
-            data += more
-        return data
+def unframe(data: bytes, receive: Callable[[Message], None]) -> bytes:
+    """Passes on each whole message, and returns the rest."""
+    at = 0
+    while (start := at + _HEADER.size) <= len(data):
+        size, checksum = _HEADER.unpack_from(data, at)
+        if len(data) - start < size <= _MAX_MESSAGE_BYTES:
+            break
+        at = start + size
+        if size > _MAX_MESSAGE_BYTES or crc32c(body := data[start:at]) != checksum:
+            raise _malformed()
+        if message := Message("ServerMessage", body).choice():
+            receive(message)
+    return data[at:]
 
 
 def connect(path: str, timeout: float | None) -> socket.socket:
@@ -174,6 +190,8 @@ def _varint(value: int) -> bytes:
 
 
 def _read_varint(data: bytes, at: int) -> tuple[int, int]:
+    if at < len(data) and data[at] < 0x80:
+        return data[at], at + 1
     value = 0
     for index, byte in enumerate(data[at : at + 10]):
         value |= (byte & 0x7F) << (7 * index)

@@ -135,7 +135,7 @@ class DecoratorTests(unittest.TestCase):
                 seen.append(self.is_held())
 
         async def main(each):
-            return [await anext(each), await each.asend(2), await each.athrow(KeyError())]
+            return [await each.__anext__(), await each.asend(2), await each.athrow(KeyError())]
 
         first, second = rows(), stream()
         self.assertFalse(self.is_held())

@@ -1,0 +1,141 @@
+"""One call of `acquire`, or one block: the requests that it takes to get a lock."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import NamedTuple
+
+from ._errors import LockBusyError, UnavailableError
+from ._request import Mode, Request, Watch, are_compatible
+from ._runner import INHERITED, RUNNERS, Runner, runner_for
+from ._session import LOST, Session
+from ._waits import Steps, running_loop
+from ._wire import Address, encode_take
+
+_MAX_NAME_BYTES = 64
+_MODES = frozenset(Mode)
+_TRY_TIMEOUT_S = 5.0
+_OWN_RELEASE_TIMEOUT_S = 2.0
+
+
+class Terms(NamedTuple):
+    owner: int
+    address: Address
+    connect_timeout: float
+    name: str
+    mode: Mode
+    timeout: float | None
+    on_lost: Callable[[str], object] | None
+
+
+class Claim:
+    """Its lock is released by `release`, or when the anchor is freed, whatever step an exception has interrupted."""
+
+    current: tuple[Runner, Request] | None = None
+
+    def __init__(self, terms: Terms, anchor: Callable[[], memoryview | None], loop: object = None) -> None:
+        self._terms = terms
+        self._anchor = anchor  # Weak, because a traceback keeps this object.
+        self._loop = loop
+
+    def release(self) -> None:
+        if self.current:
+            self.current[0].release(self.current[1])
+
+    def steps(self) -> Steps:
+        """Ends with the lock held. After an exception, call `release`."""
+        self._validate()
+        terms, began = self._terms, time.monotonic()
+        if LOST:
+            yield from self._follow_own_release()
+        if terms.timeout != 0 and not self.current:
+            yield from self._ask(None if terms.timeout is None else began + terms.timeout, is_try=False)
+        if not self.current:
+            # A wait ends with a request that does not queue. Only the answer to that tells a conflict from an outage.
+            yield from self._ask(time.monotonic() + _TRY_TIMEOUT_S, is_try=True)
+        if INHERITED:
+            self._release_inherited(lambda mode: mode == terms.mode)
+
+    def _validate(self) -> None:
+        _, address, _, name, mode, timeout, on_lost = self._terms
+        if not isinstance(name, str):
+            raise TypeError(f"the lock name {name!r} must be a str")
+        if not 1 <= len(name.encode()) <= _MAX_NAME_BYTES:
+            raise ValueError(f"the lock name {name!r} must have 1 to {_MAX_NAME_BYTES} bytes of UTF-8")
+        if mode not in _MODES or isinstance(mode, bool):  # As in threading's acquire(True), it would be NL and exclude nothing.
+            raise ValueError(f"the mode {mode!r} must be a clusterd.Mode; pass a timeout as timeout=")
+        if timeout is not None and not timeout >= 0:
+            raise ValueError(f"the timeout {timeout} must be 0 or more seconds, or None")
+        if on_lost is not None and not callable(on_lost):
+            raise TypeError(f"on_lost must be a function, not {on_lost!r}")
+        if timeout is None and not self._loop and (loop := running_loop()):
+            others = (each for runner in RUNNERS.copy() if runner.session.address == address for each in runner.table.in_use())
+            if any(each.loop is loop and each.name == name and not are_compatible(mode, each.mode) for each in others):
+                raise RuntimeError(
+                    f"waiting for lock '{name}' would block the event loop, one of whose tasks holds or awaits it; "
+                    "use 'async with', or decorate an 'async def'"
+                )
+
+    def _ask(self, deadline: float | None, is_try: bool) -> Steps:
+        """Leaves no `current` if the deadline of a wait passes."""
+        owner, address, connect_timeout, name, mode, _, on_lost = self._terms
+        away_since = None
+        while True:
+            runner = runner_for(owner, address)
+            number = next(runner.session.numbers)
+            request = Request(number, name, mode, encode_take(number, name.encode(), mode, is_try))
+            request.is_try, request.on_lost, request.loop = is_try, on_lost, self._loop
+            request.connect_timeout, request.away_since = connect_timeout, away_since
+            request.watch = watch = Watch(self._anchor(), runner.table.on_freed)
+            watch.number, watch.buffer = number, getattr(self._anchor(), "obj", None)
+            self.current = runner, request
+            runner.table.submit(request)
+            left = None if deadline is None else deadline - time.monotonic()
+            if runner.has_thread:
+                yield request.answered, left
+            else:
+                runner.run_until(request.answered, left)
+            if request.error:
+                raise type(request.error)(f"cannot take lock '{name}': {request.error}")
+            if request.held:
+                return
+            problem = runner.session.problem
+            self.release()
+            self.current = None
+            if deadline is not None and time.monotonic() >= deadline:
+                if is_try:
+                    raise UnavailableError(f"cannot take lock '{name}': {problem}")
+                return
+            if runner.failure:
+                raise UnavailableError(f"cannot take lock '{name}': {runner.failure}")
+            away_since = request.away_since
+
+    def _follow_own_release(self) -> Steps:
+        """A lock of a lost session may be in the way although this process has released it. The wait for that is bounded."""
+        terms = self._terms
+        if not self._release_inherited(lambda mode: not are_compatible(mode, terms.mode)) and not self._debtor():
+            return
+        seconds = terms.connect_timeout if terms.timeout is None else terms.timeout
+        yield from self._ask(time.monotonic() + max(seconds, _OWN_RELEASE_TIMEOUT_S), is_try=False)
+        if not self.current and (debtor := self._debtor()) and (others := debtor.table.held()):
+            try:
+                yield from self._ask(time.monotonic() + _TRY_TIMEOUT_S, is_try=True)
+            except LockBusyError:
+                raise UnavailableError(
+                    f"cannot take lock '{terms.name}': this process has lost it together with '{others[0].name}' "
+                    f"({others[0].error}), and lockd can only release them together; release that too, or restart the process"
+                ) from None
+
+    def _debtor(self) -> Session | None:
+        terms = self._terms
+        return next((each for each in LOST.copy() if each.address == terms.address and terms.name in each.table.owed), None)
+
+    def _release_inherited(self, has_mode: Callable[[int], bool]) -> bool:
+        """A program that asks for a lock does not rely on the one from before `exec`."""
+        terms = self._terms
+        grants = [(runner, each) for runner in INHERITED.copy() for each in runner.table.held() if each.name == terms.name]
+        grants = [(runner, each) for runner, each in grants if runner.session.address == terms.address and has_mode(each.mode)]
+        for runner, request in grants:
+            runner.release(request)
+        return bool(grants)

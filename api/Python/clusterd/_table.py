@@ -1,0 +1,128 @@
+"""The locks of one session, where its callers and its thread meet."""
+
+from __future__ import annotations
+
+import collections
+import os
+from collections.abc import Callable
+from typing import Any
+
+from ._errors import ClusterError
+from ._link import Bell, Link
+from ._record import Record
+from ._request import Request, Watch
+from ._wire import encode, release_frame, take_frame
+
+
+class Table:
+    """Callers use `submit` and `release`, and the session's thread uses the rest.
+
+    A caller can be interrupted anywhere by an exception, or by a signal handler or finalizer that locks too. So it takes no
+    mutex. Each of its steps is atomic, and `release` is right after any of them. It writes to lockd itself when it can.
+    """
+
+    def __init__(self) -> None:
+        self.process = os.getpid()
+        self.requests: dict[int, Request] = {}
+        self.link: Link | None = None  # While lockd takes requests.
+        self.bell: Bell | None = None
+        self.record: Record | None = None
+        self.is_retired = False  # It takes no new request.
+        self.owed: set[str] = set()  # Locks whose release has not reached lockd.
+        self.inbox: collections.deque[Request | Watch] = collections.deque()
+        self.on_freed: Callable[[Any], None] = self.inbox.append
+        self._watches: list[Watch] = []
+
+    def submit(self, request: Request) -> None:
+        self.requests[request.number] = request
+        if self.is_retired:  # The thread sets this before it looks at the requests.
+            request.answered.set()
+            return
+        link = self.link
+        if link and not self.inbox and not link.unsent and link.asked.setdefault(request.number, True):
+            if link.try_send(take_frame(request.take)):
+                return
+            del link.asked[request.number]
+        self._post(request)
+
+    def release(self, request: Request) -> None:
+        """The caller does not use or want the lock any more. It does not wait, and may be repeated."""
+        request.is_released = True  # Before it reads the link, so that a replay on the next link leaves the lock out.
+        if request.number not in self.requests:
+            return
+        if record := self.record:
+            record.remove(request.number)
+        link = self.link
+        if request.held and link and link.try_send(release_frame(request.number)):
+            link.asked.pop(request.number, None)
+            self.requests.pop(request.number, None)
+            request.watch = None
+            if self.is_retired:
+                self._post(request)
+        else:
+            if request.lost.is_set():
+                self.owed.add(request.name)
+            self._post(request)
+
+    def in_use(self) -> list[Request]:
+        return [each for each in self.requests.copy().values() if not each.is_released]
+
+    def held(self) -> list[Request]:
+        return [each for each in self.in_use() if each.held]
+
+    def waiting(self) -> list[Request]:
+        return [each for each in self.in_use() if not each.answered.is_set()]
+
+    def attach(self, link: Link, replayed: list[Request]) -> None:
+        link.asked.update((each.number, False) for each in replayed)
+        self.inbox.extendleft(replayed)  # They may have been released meanwhile.
+        self.link = link
+        self.owed.clear()
+        self.inbox.extend(self.waiting())
+
+    def retire(self) -> None:
+        """Sends waiting and later requests to another session."""
+        self.is_retired = True
+        for request in self.waiting():
+            request.answered.set()
+
+    def lose(self, error: ClusterError) -> None:
+        self.retire()
+        for request in [each for each in self.held() if each.fail(error)]:
+            request.call_on_lost()
+
+    def settle(self) -> None:
+        """Does what the callers have left to the thread."""
+        if self._watches:
+            self.inbox.extend(self._watches)
+            self._watches = []
+        while self.inbox:
+            item = self.inbox[0]  # It stays there meanwhile, so that no later request overtakes it.
+            if isinstance(item, Request):
+                self._settle(item)
+            elif (request := self.requests.get(item.number)) and item.is_freed():
+                self.release(request)
+                self._settle(request)
+            elif request:
+                self._watches.append(item)
+            self.inbox.popleft()
+
+    def _settle(self, request: Request) -> None:
+        link, number = self.link, request.number
+        if request.is_released:
+            self.requests.pop(number, None)
+            if self.record:
+                self.record.remove(number)
+            if link and link.asked.pop(number, None) is not None:
+                link.send(release_lock=encode("ReleaseLock", lock=number))
+            if link:
+                self.owed.discard(request.name)
+            elif request.held:
+                self.owed.add(request.name)
+        elif link and not request.answered.is_set() and number not in link.asked and not link.asked.setdefault(number, False):
+            link.send(take_lock=request.take)
+
+    def _post(self, request: Request) -> None:
+        self.inbox.append(request)
+        if bell := self.bell:
+            bell.ring()
