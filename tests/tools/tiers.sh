@@ -36,7 +36,7 @@ install_for() {
   need_conda ruff ruff
   [ "$1" != default ] || return 0
   need gcc libc6-dev jq lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc \
-    python3-setuptools python3-wheel python3-venv rpm
+    python3-setuptools python3-wheel python3-venv python3-gevent python3-eventlet rpm
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
   need systemd-container pgbouncer corosync serf strace keepalived

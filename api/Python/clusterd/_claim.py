@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import _thread
+import asyncio
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from contextvars import ContextVar
 from typing import NamedTuple
 
 from ._errors import LockBusyError, UnavailableError
@@ -15,8 +18,15 @@ from ._wire import Address, encode_take
 
 _MAX_NAME_BYTES = 64
 _MODES = frozenset(Mode)
+_DEADLOCK_CHECK_S = 1.0
 _TRY_TIMEOUT_S = 5.0
 _OWN_RELEASE_TIMEOUT_S = 2.0
+
+_BLOCKS: ContextVar[Sequence[tuple[object, Runner, Request]]] = ContextVar("blocks with a lock", default=())
+
+
+def _current_user(loop: object) -> object:
+    return id(asyncio.current_task()) if loop else _thread.get_ident()
 
 
 class Terms(NamedTuple):
@@ -43,6 +53,11 @@ class Claim:
         if self.current:
             self.current[0].release(self.current[1])
 
+    def note_block(self) -> None:
+        """Only the current thread or task can end the block that holds this lock."""
+        assert self.current
+        _BLOCKS.set([*[each for each in _BLOCKS.get() if not each[2].is_released], (_current_user(self._loop), *self.current)])
+
     def steps(self) -> Steps:
         """Ends with the lock held. After an exception, call `release`."""
         self._validate()
@@ -58,7 +73,7 @@ class Claim:
             self._release_inherited(lambda mode: mode == terms.mode)
 
     def _validate(self) -> None:
-        _, address, _, name, mode, timeout, on_lost = self._terms
+        _, _, _, name, mode, timeout, on_lost = self._terms
         if not isinstance(name, str):
             raise TypeError(f"the lock name {name!r} must be a str")
         if not 1 <= len(name.encode()) <= _MAX_NAME_BYTES:
@@ -69,13 +84,23 @@ class Claim:
             raise ValueError(f"the timeout {timeout} must be 0 or more seconds, or None")
         if on_lost is not None and not callable(on_lost):
             raise TypeError(f"on_lost must be a function, not {on_lost!r}")
-        if timeout is None and not self._loop and (loop := running_loop()):
+
+    def _refuse_deadlock(self, own: Request) -> None:
+        def is_in_way(other: Request) -> bool:
+            return not other.is_released and other.name == own.name and not are_compatible(own.mode, other.mode)
+
+        address = self._terms.address
+        if not self._loop and (loop := running_loop()):
             others = (each for runner in RUNNERS.copy() if runner.session.address == address for each in runner.table.in_use())
-            if any(each.loop is loop and each.name == name and not are_compatible(mode, each.mode) for each in others):
+            if any(each.loop is loop and is_in_way(each) for each in others):
                 raise RuntimeError(
-                    f"waiting for lock '{name}' would block the event loop, one of whose tasks holds or awaits it; "
+                    f"waiting for lock '{own.name}' would block the event loop, one of whose tasks holds or awaits it; "
                     "use 'async with', or decorate an 'async def'"
                 )
+        user = _current_user(self._loop)
+        for its_user, runner, other in _BLOCKS.get():
+            if its_user == user and runner in RUNNERS and runner.session.address == address and is_in_way(other):
+                raise RuntimeError(f"lock '{own.name}' is not reentrant, and this thread or task is inside a block that holds it")
 
     def _ask(self, deadline: float | None, is_try: bool) -> Steps:
         """Leaves no `current` if the deadline of a wait passes."""
@@ -88,17 +113,22 @@ class Claim:
             request.is_try, request.on_lost, request.loop = is_try, on_lost, self._loop
             request.connect_timeout, request.away_since = connect_timeout, away_since
             request.watch = watch = Watch(self._anchor(), runner.table.on_freed)
-            watch.number, watch.buffer = number, getattr(self._anchor(), "obj", None)
+            watch.buffer, watch.number = getattr(self._anchor(), "obj", None), number
             self.current = runner, request
-            runner.table.submit(request)
-            left = None if deadline is None else deadline - time.monotonic()
-            if runner.has_thread:
-                yield request.answered, left
-            else:
-                runner.run_until(request.answered, left)
+            is_sound = runner.table.submit(request)
+            if is_sound and (self._loop or not request.held):
+                left = None if deadline is None else deadline - time.monotonic()
+                if runner.has_thread:
+                    if left is None:
+                        yield request.answered, _DEADLOCK_CHECK_S
+                        if not request.answered.is_set():
+                            self._refuse_deadlock(request)
+                    yield request.answered, left
+                else:
+                    runner.run_until(request.answered, left)
             if request.error:
                 raise type(request.error)(f"cannot take lock '{name}': {request.error}")
-            if request.held:
+            if is_sound and request.held:
                 return
             problem = runner.session.problem
             self.release()

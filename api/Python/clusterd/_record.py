@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import contextlib
+import io
+import itertools
 import mmap
 import os
 import struct
@@ -13,40 +15,39 @@ from ._wire import Address, Message
 
 _HEAD = struct.Struct("256p256p256p")  # The socket, the lock space and the Welcome.
 _SLOT = struct.Struct("?127p128p")  # Whether it is used, the TakeLock and the Held.
+_FILE_BYTES = _HEAD.size + 2**16 * _SLOT.size  # Only the pages that are used take memory.
 
 
 class Record:
-    """Only the session's thread adds. Where the file can't be made or enlarged, there is none: a part would release the rest."""
+    """For any thread. Where the file can't be made or is full, there is none: a part would release the rest."""
 
     def __init__(self, address: Address, welcome: Message, held: list[Request]) -> None:
         self._places: dict[int, int] = {}
         self._free: list[int] = []
-        self._file = -1
+        self._unused = itertools.count(_HEAD.size, _SLOT.size)
+        self._files: list[int] = []
         self._map: mmap.mmap | None = None
         try:
-            self._file = os.memfd_create(_prefix() + os.urandom(8).hex(), 0)
-            os.ftruncate(self._file, _HEAD.size)
-            self._map = mmap.mmap(self._file, _HEAD.size)
+            self._files.append(file := _create(_prefix() + os.urandom(8).hex()))
+            os.ftruncate(file, _FILE_BYTES)
+            self._map = mapped = mmap.mmap(file, _FILE_BYTES)
             for request in held:
                 self.add(request)
-            os.write(self._file, _HEAD.pack(os.fsencode(address[0]), address[1].encode(), welcome.data))  # Now it is valid.
-        except (OSError, AttributeError):  # Some builds of Python lack memfd_create.
+            _HEAD.pack_into(mapped, 0, os.fsencode(address[0]), address[1].encode(), welcome.data)  # Now it is valid.
+        except (OSError, AttributeError, ImportError):
             self.close()
 
     def add(self, request: Request) -> None:
-        if self._map is None:
-            return
-        if not self._free:
-            size = len(self._map)
-            try:
-                self._map.resize(2 * size)
-            except OSError:
-                self.close()
-                return
-            self._free.extend(range(size, 2 * size, _SLOT.size))
-        place = self._free.pop()
-        _SLOT.pack_into(self._map, place, True, request.take, request.held)
-        self._places[request.number] = place
+        try:
+            place = self._free.pop()
+        except IndexError:
+            place = next(self._unused)
+        if place >= _FILE_BYTES or (mapped := self._map) is None:
+            self.close()
+        elif self._places.setdefault(request.number, place) == place:
+            _SLOT.pack_into(mapped, place, True, request.take, request.held)
+        else:
+            self._free.append(place)
 
     def remove(self, number: int) -> None:
         if (place := self._places.pop(number, 0)) and (mapped := self._map) is not None:
@@ -54,9 +55,9 @@ class Record:
             self._free.append(place)
 
     def close(self) -> None:
-        file, self._file, self._map = self._file, -1, None
-        with contextlib.suppress(OSError):
-            os.close(file)
+        self._map = None
+        with contextlib.suppress(IndexError):
+            os.close(self._files.pop())
 
 
 def inherited() -> Iterator[tuple[Address, Message, list[Request]]]:
@@ -76,6 +77,16 @@ def inherited() -> Iterator[tuple[Address, Message, list[Request]]]:
                         yield (os.fsdecode(path), space.decode()), Message("Welcome", welcome), grants
 
 
+def _create(name: str) -> int:
+    if hasattr(os, "memfd_create"):
+        return os.memfd_create(name, 0)
+    import ctypes  # Builds for old systems, such as conda's, lack the function.
+
+    if (file := int(ctypes.CDLL(None).memfd_create(name.encode(), 0))) < 0:
+        raise OSError("memfd_create failed")
+    return file
+
+
 def _grant(take: bytes, held: bytes) -> Request:
     asked = Message("TakeLock", take)
     request = Request(asked.number("lock"), asked.text("resource"), asked.number("mode"), take)
@@ -89,5 +100,5 @@ def _prefix() -> str:
 
 
 def _read(path: str) -> bytes:
-    with open(path, "rb") as file:
+    with io.FileIO(path) as file:  # At the interpreter's exit, `open` is gone.
         return file.read()

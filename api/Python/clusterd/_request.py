@@ -37,6 +37,7 @@ class Request:
     is_try = False
     on_lost: Callable[[str], object] | None = None
     loop: object = None  # If a coroutine has asked.
+    release_frame = b""
     connect_timeout = 0.0
     away_since: float | None = None  # Since when it has waited for a lockd.
     watch: Watch | None = None
@@ -80,9 +81,8 @@ def new_anchor() -> memoryview:
 class Watch(weakref.ref):  # type: ignore[type-arg]
     """A weak reference to an anchor. Its callback is written in C, so no signal's exception can prevent it."""
 
-    __slots__ = ("buffer", "number")
     buffer: object
-    number: int
+    number = 0
 
     def is_freed(self) -> bool:
         # The garbage collector calls back before it runs finalizers, such as a generator's `finally`, which still need the

@@ -11,7 +11,7 @@ import time
 
 from ._errors import UnavailableError
 from ._holders import HOLDERS
-from ._link import Bell, wait_for
+from ._link import Bell, is_green, wait_for
 from ._record import inherited
 from ._request import Request
 from ._session import LOST, Session
@@ -79,10 +79,11 @@ class Runner:
         while self.table.process == os.getpid() and (seconds := next(self._steps, None)):  # A green thread survives a fork.
             try:
                 bell.wait(self.session.link, seconds) if bell else time.sleep(seconds)
-            except OSError:
+            except Exception:  # Such as a green hub's. The session goes on by polling.
                 time.sleep(seconds)
         _threads.discard(_thread.get_ident())
-        self._leave()
+        if self.table.process == os.getpid():
+            self._leave()
 
     def _leave(self) -> None:
         self.table.bell = None
@@ -108,6 +109,8 @@ def runner_for(owner: int, address: Address) -> Runner:
             runner.start()
             return runner
         except RuntimeError as error:
+            if "new thread" not in str(error):
+                raise
             if "shutdown" not in str(error):  # Python 3.12 starts no thread once the main one has ended.
                 raise UnavailableError(f"cannot open a session with lockd: {error}") from error
     RUNNERS.add(runner := Runner(address, has_thread=False))
@@ -133,10 +136,13 @@ def _disown() -> list[Request]:
         table.is_retired, table.link = True, None
         error = UnavailableError(f"it belongs to process {table.process}; a child must take its own")
         lost += [each for each in table.in_use() if each.fail(error)]
-        for file in (link.socket if link else None, table.bell, table.record):  # Before a daemon closes and reuses the numbers.
+        if link:
+            link.socket.disown()
+        if table.bell:
+            table.bell.disown()
+        if table.record:
             with contextlib.suppress(OSError):
-                if file:
-                    file.close()
+                table.record.close()
         LOST.discard(runner.session)
         runner._leave()
     return lost
@@ -153,7 +159,10 @@ def _after_fork() -> None:
     # A callback is written to stop the holder's work. In a worker it would stop work that the parent's lock still protects.
     if module.partition(".")[0] not in _SPAWNERS | _GREEN:
         for request in lost:
-            request.call_on_lost(_CALLBACK_TIMEOUT_S)  # A daemon forks again at once, which would cut the callback short.
+            if request.on_lost and is_green():
+                request.on_lost(str(request.error))  # The hub is not ready for the child yet.
+            else:
+                request.call_on_lost(_CALLBACK_TIMEOUT_S)  # A daemon forks again at once, which would cut the callback short.
 
 
 def _after_exec() -> None:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import functools
+import inspect
+import sys
 import weakref
 from collections.abc import Callable
 from typing import Any, TypeVar, cast
@@ -14,6 +16,7 @@ from ._request import new_anchor
 from ._waits import running_loop
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
+_GENERATORS = inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR  # Another thread or task may resume them.
 
 
 class _Block:
@@ -21,6 +24,7 @@ class _Block:
 
     held: HeldLock | None = None
     anchor: Callable[[], memoryview | None] | None = None
+    has_one_user = False
     own_anchor: memoryview | None = None
 
     def __init__(self, terms: Terms) -> None:
@@ -35,6 +39,12 @@ class _Block:
             self.own_anchor = new_anchor()
             self.anchor = weakref.ref(self.own_anchor)
         return Claim(terms, self.anchor, loop)
+
+    def hold(self, claim: Claim) -> HeldLock:
+        if self.has_one_user and self.own_anchor is None:
+            claim.note_block()
+        self.held = HeldLock(claim, self.own_anchor)
+        return self.held
 
     def leave(self, kind: object, error: object, traceback: object) -> None:
         if self.held:
@@ -61,6 +71,7 @@ class _Anchored:
         method: Any = functools.partial(self._method, scope)
         method.anchor = new_anchor()
         scope._block.anchor = weakref.ref(method.anchor)
+        scope._block.has_one_user = not sys._getframe(1).f_code.co_flags & _GENERATORS
         return method  # type: ignore[no-any-return]
 
 
@@ -82,8 +93,7 @@ class LockScope:
         try:
             for flag, timeout in claim.steps():
                 flag.wait(timeout)
-            self._block.held = HeldLock(claim, self._block.own_anchor)
-            return self._block.held
+            return self._block.hold(claim)
         except BaseException:
             claim.release()
             raise
@@ -97,8 +107,7 @@ class LockScope:
         try:
             for flag, timeout in claim.steps():
                 await flag.wait_async(timeout)
-            self._block.held = HeldLock(claim, self._block.own_anchor)
-            return self._block.held
+            return self._block.hold(claim)
         except BaseException:
             claim.release()
             raise

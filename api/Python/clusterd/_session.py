@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import time
 from collections.abc import Generator, Iterator
 
 from ._errors import ClusterError, LockBusyError, RefusedError, UnavailableError
 from ._holders import HOLDERS, identity, is_daemon_stopping
-from ._link import Link
+from ._link import Link, is_green
 from ._record import Record
 from ._request import Request
 from ._table import Table
@@ -19,6 +20,7 @@ _NOT_AVAILABLE = 1
 _ANSWERED = 1
 _LOCKS_PER_REPLAY = 100
 _PAUSE_S = 0.05
+_LENT_S = 0.005
 _TICK_S = 0.25
 _TRY_WITHOUT_LOCKD_S = 0.2
 _MIN_GREETING_S = 1.0
@@ -55,7 +57,7 @@ class Session:
     def steps(self) -> Iterator[float]:
         try:
             while not self._is_over():
-                if self.table.held():
+                if self._welcomes and self.table.held():
                     yield from self._replay()
                 else:
                     self._forget()
@@ -178,6 +180,7 @@ class Session:
     def _serve(self, link: Link) -> Iterator[float]:
         """Handles an open session's messages until its connection ends."""
         self.problem = f"lock space '{self.address[1]}' did not answer; see 'clusterctl status'"
+        streak = 0
         try:
             while True:
                 while link.received:
@@ -188,7 +191,11 @@ class Session:
                 if self._is_over() and self.table.link:
                     self.table.link = None
                     link.send(goodbye=b"")
-                yield _TICK_S
+                link.is_lent = self.table.streak > max(streak, 1) and not is_green()
+                streak = self.table.streak
+                if link.is_lent:
+                    self._used_at = time.monotonic()
+                yield _LENT_S if link.is_lent else _TICK_S
                 link.read()
         except OSError as error:
             self.problem = f"the connection to lockd ended: {error}"
@@ -230,15 +237,10 @@ class Session:
         if message.kind == "Blocking":
             request.wanted.set()
         elif request.answered.is_set():
-            return  # It was sent to another session, and its caller releases it here.
+            return  # Its caller has read this already, or asks another session.
         elif message.kind == "Granted":
             held = message.inner("held")
-            request.token, request.held = held.number("token"), held.data
-            if self.table.record:
-                self.table.record.add(request)
-                if request.is_released:
-                    self.table.record.remove(request.number)
-            request.answered.set()
+            self.table.grant(request, held.number("token"), held.data)
         elif message.number("failure") == _NOT_AVAILABLE and not message.number("is_refused"):
             request.fail(LockBusyError(f"it has another holder; see 'clusterctl locks {self.address[1]} --resources'"))
         else:
@@ -281,7 +283,8 @@ class Session:
                 HOLDERS.remove(self._path, self._space, welcome, self._is_confirmed)
         self._welcomes = [successor] if successor else []
         if self.table.record:
-            self.table.record.close()
+            with contextlib.suppress(OSError):
+                self.table.record.close()
         if not successor:
             self.table.owed.clear()
             self.draining.clear()

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import _thread
 import collections
 import os
 from collections.abc import Callable
 from typing import Any
 
 from ._errors import ClusterError
-from ._link import Bell, Link
+from ._link import Bell, Link, wait_for
 from ._record import Record
 from ._request import Request, Watch
-from ._wire import encode, release_frame, take_frame
+from ._wire import encode, read_grant, release_frame, take_frame
+
+_OWN_READ_S = 0.003
 
 
 class Table:
@@ -19,6 +22,7 @@ class Table:
 
     A caller can be interrupted anywhere by an exception, or by a signal handler or finalizer that locks too. So it takes no
     mutex. Each of its steps is atomic, and `release` is right after any of them. It writes to lockd itself when it can.
+    One that locks again and again also reads its grants itself, because to wake two threads costs as much as all the rest.
     """
 
     def __init__(self) -> None:
@@ -32,18 +36,46 @@ class Table:
         self.inbox: collections.deque[Request | Watch] = collections.deque()
         self.on_freed: Callable[[Any], None] = self.inbox.append
         self._watches: list[Watch] = []
+        self.streak = 0  # How many requests in a row one thread has made. A race on it only costs time.
+        self._caller = 0
 
-    def submit(self, request: Request) -> None:
+    def submit(self, request: Request) -> bool:
+        """If it returns False, release the request and ask again, whatever its state."""
         self.requests[request.number] = request
         if self.is_retired:  # The thread sets this before it looks at the requests.
-            request.answered.set()
-            return
-        link = self.link
+            return False
+        link, caller = self.link, _thread.get_ident()
+        self.streak, self._caller = self.streak + 1 if caller == self._caller and not request.loop else 0, caller
         if link and not self.inbox and not link.unsent and link.asked.setdefault(request.number, True):
-            if link.try_send(take_frame(request.take)):
-                return
-            del link.asked[request.number]
+            if not link.try_send(take_frame(request.take)):
+                del link.asked[request.number]
+            elif not link.is_lent:
+                return True
+            elif self.streak and self._read_own_grant(link, request):
+                return self.link is link and not self.is_retired  # Otherwise a replay or a loss may have missed this lock.
+        self.streak = 0
         self._post(request)
+        return True
+
+    def _read_own_grant(self, link: Link, request: Request) -> bool:
+        request.release_frame = release_frame(request.number)  # While lockd works.
+        wait_for(link, _OWN_READ_S)
+        if self.link is link:
+            link.fetch()
+            for chunk in link.chunks[-1:]:
+                if chunk and (grant := read_grant(chunk, request.number)):
+                    self.grant(request, *grant)
+                    link.handled.add(chunk)
+                    return True
+        return False
+
+    def grant(self, request: Request, token: int, held: bytes) -> None:
+        request.token, request.held = token, held
+        if record := self.record:
+            record.add(request)
+            if request.is_released:
+                record.remove(request.number)
+        request.answered.set()
 
     def release(self, request: Request) -> None:
         """The caller does not use or want the lock any more. It does not wait, and may be repeated."""
@@ -53,7 +85,7 @@ class Table:
         if record := self.record:
             record.remove(request.number)
         link = self.link
-        if request.held and link and link.try_send(release_frame(request.number)):
+        if request.held and link and link.try_send(request.release_frame or release_frame(request.number)):
             link.asked.pop(request.number, None)
             self.requests.pop(request.number, None)
             request.watch = None

@@ -18,6 +18,14 @@ class Flag(threading.Event):
         self._flag = False
         self._wakers: list[Callable[[], object]] = []
 
+    def is_set(self) -> bool:  # gevent replaces the base class, so nothing of it may be used.
+        return self._flag
+
+    def __repr__(self) -> str:
+        return f"<Event: {'set' if self._flag else 'unset'}>"
+
+    __str__ = __repr__
+
     def set(self) -> None:
         self._flag = True
         for wake in self._wakers[:]:
@@ -36,25 +44,15 @@ class Flag(threading.Event):
         finally:
             self._wakers.remove(wake)
 
-    async def wait_async(self, timeout: float | None) -> bool:
+    async def wait_async(self, timeout: float | None) -> None:
         loop = asyncio.get_running_loop()
         woken = loop.create_future()
-
-        def end() -> None:
-            if not woken.done():
-                woken.set_result(None)
-
-        self._wakers.append(wake := lambda: loop.call_soon_threadsafe(end))
-        timer = None if timeout is None else loop.call_later(timeout, end)
+        self._wakers.append(wake := lambda: loop.call_soon_threadsafe(woken.cancel))  # Unlike set_result, it may be repeated.
         try:
-            if self._flag:
-                loop.call_soon(end)  # A task that locks in a loop must not starve the others.
-            await woken
-            return self._flag
+            # It yields in any case: a task that locks in a loop must not starve the others.
+            await (asyncio.sleep(0) if self._flag else asyncio.wait([woken], timeout=timeout))
         finally:
             self._wakers.remove(wake)
-            if timer:
-                timer.cancel()
 
 
 _ALREADY_OVER = contextlib.suppress(RuntimeError)  # The waiter was woken before, or its loop is closed.

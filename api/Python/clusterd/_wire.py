@@ -49,7 +49,7 @@ FIELDS = {
     "AskValue": {"question": 1, "lock": 2},
     "PresentValue": {"question": 1, "reply": 2},
     "Granted": {"lock": 1, "held": 2},
-    "Held": {"token": 2},
+    "Held": {"mode": 1, "token": 2},
     "Failed": {"lock": 1, "failure": 2, "text": 3, "is_refused": 5},
     "Draining": {"is_on": 1},
     "Ended": {"reason": 1},
@@ -76,7 +76,7 @@ def encode(kind: str, **fields: int | bytes | None) -> bytes:
     return data
 
 
-# Every lock needs these three, so they are written out. A test compares them with `encode`.
+# Every lock needs these four, so they are written out. A test compares them with `encode`.
 def encode_take(number: int, name: bytes, mode: int, is_try: bool) -> bytes:
     return b"\x08%b\x12%c%b\x18%c\x20%c\x90\x03\x01" % (_varint(number), len(name), name, mode, is_try)
 
@@ -88,6 +88,16 @@ def take_frame(take: bytes) -> bytes:
 def release_frame(number: int) -> bytes:
     lock = _varint(number)
     return frame(b"\x22%c\x08%b" % (len(lock) + 1, lock))
+
+
+def read_grant(data: bytes, number: int) -> tuple[int, bytes] | None:
+    """The token and the Held, if the data is just one frame with that lock's grant in its usual form."""
+    body, lock = data[_HEADER.size :], _varint(number)
+    held = body[5 + len(lock) :]
+    if len(body) > 0x7F or held[0:3:2] != b"\x08\x10":
+        return None
+    usual = b"\x1a%c\x08%b\x12%c%b" % (len(body) - 2, lock, len(held), held)
+    return (_read_varint(held, 3)[0], held) if frame(usual) == data else None
 
 
 class Message:
@@ -186,7 +196,8 @@ def _varint(value: int) -> bytes:
     while value > 0x7F:
         data.append(value & 0x7F | 0x80)
         value >>= 7
-    return bytes([*data, value])
+    data.append(value)
+    return bytes(data)
 
 
 def _read_varint(data: bytes, at: int) -> tuple[int, int]:

@@ -4,6 +4,8 @@ import os
 import shlex
 import signal
 import subprocess
+import sys
+import textwrap
 import threading
 import time
 from concurrent.futures import Future
@@ -48,6 +50,10 @@ def clusterctl(*arguments):
     subprocess.run(["clusterctl", *arguments], env=environment, check=True, timeout=DEADLINE, stdout=subprocess.DEVNULL)
 
 
+def end_sessions():
+    clusterctl("locks", "end-session", "default", "--node", "n1", "--process", str(os.getpid()))
+
+
 class Lockd:
     """The lockd of one node."""
 
@@ -67,6 +73,21 @@ class Lockd:
     def restart(self, how, *options):
         self.stop(how)
         self.start(*options)
+        self.take_and_release("restarted")  # A try does not wait for a slow start.
+
+    def output_of(self, program, before=""):
+        """Runs a program of its own, which must succeed silently. It has `locks`, and `is_busy` for n2's view."""
+        head = f"""
+            {before}
+            import os, sys, clusterd, support
+            locks, is_busy = clusterd.Locks("default", socket={self.socket!r}), support.Lockd("n2").is_busy
+            """
+        with open("program.py", "w") as file:
+            file.write(textwrap.dedent(head) + textwrap.dedent(program))
+        command = [sys.executable, "-Bu", "-W", "default::ResourceWarning", "-W", "ignore::DeprecationWarning", "program.py"]
+        ran = subprocess.run(["timeout", str(DEADLINE), *command], capture_output=True, text=True)
+        assert (ran.returncode, ran.stderr) == (0, ""), ran
+        return ran.stdout.splitlines()
 
     def take_and_release(self, name):
         with self.locks.lock(name, timeout=DEADLINE) as held:

@@ -4,12 +4,11 @@ import asyncio
 import contextlib
 import functools
 import inspect
-import os
 import threading
 import unittest
 
 import clusterd
-from support import DEADLINE, clusterctl, in_thread, start_lockds
+from support import DEADLINE, end_sessions, in_thread, start_lockds
 
 
 def forms(function):
@@ -158,10 +157,41 @@ class DecoratorTests(unittest.TestCase):
 
         @self.here.locks.lock(self.name, on_lost=lambda _: lost.set())
         async def job():
-            clusterctl("locks", "end-session", "default", "--node", "n1", "--process", str(os.getpid()))
+            end_sessions()
             lost.wait(DEADLINE)
 
         self.assertRaisesRegex(clusterd.LockLostError, "operator", asyncio.run, job())
+
+    def test_generators_take_no_step_after_the_loss_that_a_coroutine_awaits(self):
+        steps = []
+
+        def count():
+            try:
+                yield
+                steps.append("went on")
+            finally:
+                steps.append("closed")
+
+        async def stream():
+            for each in count():
+                yield each
+
+        async def main():
+            shared = self.here.locks.lock(self.name, clusterd.Mode.PR)
+            rows, items = shared(count)(), shared(stream)()
+            next(rows)
+            await items.__anext__()
+            async with shared as held:
+                loss = asyncio.create_task(held.wait_lost())
+                await asyncio.sleep(0.01)
+                self.assertFalse(loss.done())
+                end_sessions()
+                self.assertIn("operator", await asyncio.wait_for(loss, DEADLINE))
+                self.assertRaises(clusterd.LockLostError, next, rows)
+                await items.__anext__()
+
+        self.assertRaises(clusterd.LockLostError, asyncio.run, main())
+        self.assertEqual(["closed", "closed"], steps)
 
     def test_a_wait_that_would_block_the_holders_loop_for_ever_is_refused(self):
         async def main():

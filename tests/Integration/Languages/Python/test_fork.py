@@ -1,11 +1,8 @@
 """Children that are forked while a lock is held. Each holder is a program of its own."""
 
-import subprocess
-import sys
-import textwrap
 import unittest
 
-from support import DEADLINE, start_lockds
+from support import start_lockds
 
 
 class ForkTests(unittest.TestCase):
@@ -13,15 +10,8 @@ class ForkTests(unittest.TestCase):
     def setUpClass(cls):
         cls.here, cls.there = start_lockds(cls)
 
-    def output_of(self, program):
-        head = f"import os, clusterd\nlocks = clusterd.Locks('default', socket={self.here.socket!r})\n"
-        command = [sys.executable, "-Bu", "-W", "ignore::DeprecationWarning", "-c", head + textwrap.dedent(program)]
-        ran = subprocess.run(command, capture_output=True, text=True, timeout=DEADLINE)
-        self.assertEqual((0, ""), (ran.returncode, ran.stderr))
-        return ran.stdout.splitlines()
-
     def test_a_daemon_learns_by_every_means_that_it_holds_nothing(self):
-        lines = self.output_of("""
+        lines = self.here.output_of("""
             reasons = []
             with locks.lock("earlier", on_lost=reasons.append) as earlier:
                 pass
@@ -38,7 +28,7 @@ class ForkTests(unittest.TestCase):
 
     def test_the_end_of_a_childs_block_leaves_the_parent_its_lock(self):
         for fork in ("os.fork", "ctypes.PyDLL(None).fork"):
-            lines = self.output_of(f"""
+            lines = self.here.output_of(f"""
                 import contextlib, ctypes, sys
                 sys.setswitchinterval(100)  # After a fork in C, no thread may be asking for the interpreter.
                 try:
@@ -55,7 +45,7 @@ class ForkTests(unittest.TestCase):
             self.assertEqual(["lost", "kept"], lines, fork)
 
     def test_workers_and_programs_are_not_ended_by_the_holders_callback(self):
-        lines = self.output_of("""
+        lines = self.here.output_of("""
             import multiprocessing, subprocess
             def is_lost():
                 return held.lost.is_set()

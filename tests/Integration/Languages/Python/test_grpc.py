@@ -80,7 +80,7 @@ class GrpcTests(unittest.TestCase):
         self.hold(second)
         names = {"a": {"id": first.id}, "c": {"welcome": self.hold(LockRequest(space="default", resource="c"))}}
         names["b"] = {"id": second.id}
-        for name, how in zip(list(names), (signal.SIGTERM, signal.SIGKILL, signal.SIGTERM), strict=True):
+        for name, how in zip(list(names), (signal.SIGTERM, signal.SIGKILL, signal.SIGTERM)):
             self.here.restart(how)
             self.here.take_and_release("unrelated")
             self.assertTrue(self.there.is_busy(name))

@@ -1,5 +1,6 @@
 """Snapshots and events from real daemons."""
 
+import asyncio
 import http.server
 import os
 import subprocess
@@ -30,6 +31,28 @@ class MembershipTests(unittest.TestCase):
         self.assertEqual({"rack": "b"}, membership.snapshot().nodes[1].labels)
         by_tcp = clusterd.Membership(os.environ["API_URL"]).events(after=snapshot.position)
         self.assertEqual(seen.result(), changes(by_tcp, 2).result(DEADLINE))
+
+        async def follow(membership):
+            self.assertEqual({"rack": "b"}, (await membership.snapshot_async()).nodes[1].labels)
+            events = (each async for each in membership.events_async(snapshot.position) if each.kind == "node-changed")
+            self.assertEqual(seen.result(), [await events.__anext__(), await events.__anext__()])
+            with self.assertRaises(asyncio.TimeoutError):
+                await asyncio.wait_for(events.__anext__(), 0.05)
+
+        for each in (membership, clusterd.Membership(os.environ["API_URL"])):
+            in_thread(asyncio.run, follow(each)).result(DEADLINE)
+
+    def test_a_proxy_gets_the_prefix_and_its_own_refusal_is_reported(self):
+        class Proxy(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.wfile.write(f"HTTP/1.0 403 for {self.path}\r\n\r\n<html>".encode())
+
+        with http.server.HTTPServer(("127.0.0.1", 0), Proxy) as server:
+            for prefix in ("/a/b", "/a/b/"):
+                membership = clusterd.Membership(f"http://127.0.0.1:{server.server_port}{prefix}")
+                in_thread(lambda: (server.handle_request(), server.handle_request()))
+                self.assertRaisesRegex(clusterd.RefusedError, "403 for /a/b/v1/cluster", membership.snapshot)
+                self.assertRaisesRegex(clusterd.RefusedError, "403 for /a/b/v1/cluster", asyncio.run, membership.snapshot_async())
 
     def test_failures_have_their_types(self):
         self.assertRaises(ValueError, clusterd.Membership, "api.sock")

@@ -11,6 +11,8 @@ import re
 import sys
 import typing
 
+PROTOCOLS = {"__enter__", "__exit__", "__aenter__", "__aexit__", "__call__"}
+
 
 def type_name(annotation):
     return re.sub(r"\b(clusterd\._\w+|collections\.abc|typing)\.", "", inspect.formatannotation(annotation))
@@ -41,13 +43,13 @@ def of_class(name, value):
         yield from (f"{name}.{each.name} = {each.value}" for each in value)
         return
     if dataclasses.is_dataclass(value):
-        yield from (f"{name}.{each.name}: {type_name(each.type)}" for each in dataclasses.fields(value))
+        yield from (f"{name}.{each}: {type_name(kind)}" for each, kind in typing.get_type_hints(value).items())
     yield from (f"{name}.{each}" for each in re.findall(r"self\.([a-z]\w*: .+?) =", inspect.getsource(value)))
     for member, function in inspect.getmembers(value, inspect.isfunction):
-        parameters = list(inspect.signature(function).parameters.values())[1:]
+        parameters = list(inspect.signature(function, eval_str=True).parameters.values())[1:]
         if member == "__init__" and name not in ("HeldLock", "LockScope"):  # Only the package makes these.
             yield from of_call(name, parameters)
-        elif not member.startswith("_"):
+        elif not member.startswith("_") or member in PROTOCOLS:
             yield from of_call(f"{name}.{member}", parameters)
             yield f"{name}.{member} returns {result_of(function)}"
 

@@ -1,0 +1,77 @@
+"""Locks through exec, the interpreter's exit and green threads. Each holder is a program of its own."""
+
+import importlib.util
+import unittest
+
+from support import start_lockds
+
+
+class ProcessTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.here, cls.there = start_lockds(cls)
+
+    def test_after_exec_a_program_gets_the_lock_that_it_asks_for_and_the_others_stay_held(self):
+        for keeps in (False, True):
+            lines = self.here.output_of(f"""
+                if {keeps} and len(sys.argv) == 1:
+                    locks.acquire("of the wrapper")
+                with locks.lock("reloaded"), locks.lock("read", clusterd.Mode.PR):
+                    if len(sys.argv) < 3:
+                        os.execv(sys.executable, [sys.executable, "-B", *sys.argv, "again"])
+                support.Lockd("n2").take_and_release("reloaded")
+                support.Lockd("n2").take_and_release("read")
+                print(is_busy("of the wrapper"))
+                """)
+            self.assertEqual([str(keeps)], lines)
+
+    def test_locks_work_while_the_interpreter_exits(self):
+        for first in ("", "earlier = locks.acquire('earlier')"):
+            lines = self.here.output_of(f"""
+                import atexit, threading
+                def flush(when):
+                    with locks.lock("flush", timeout=60) as held:
+                        held.check()
+                        print(when)
+                class Buffer:
+                    def __del__(self):
+                        flush("finalizer")
+                buffer = Buffer()
+                {first}
+                atexit.register(flush, "atexit")
+                threading.Thread(target=lambda: threading.main_thread().join() or flush("thread")).start()
+                """)
+            self.assertEqual(["thread", "atexit", "finalizer"], lines)
+
+    def test_gevent(self):
+        self.run_green("gevent", "import gevent.monkey; gevent.monkey.patch_all(ssl=False)")
+
+    def test_eventlet(self):
+        self.run_green("eventlet", "import warnings; warnings.simplefilter('ignore'); import eventlet; eventlet.monkey_patch()")
+
+    def run_green(self, module, patch):
+        if not importlib.util.find_spec(module):
+            self.skipTest(f"not installed: python3-{module}")
+        program = f"""
+            import contextlib, subprocess, time
+            steps = []
+            @locks.lock("green")
+            def step():
+                steps.append("in")
+                time.sleep(0.01)
+                steps.append("out")
+            with locks.lock("green", on_lost=lambda _: print("lost")):
+                with contextlib.suppress({module}.Timeout), {module}.Timeout(0.05):
+                    locks.acquire("green")
+                subprocess.run(["true"], check=True)
+                if not (child := os.fork()):
+                    with locks.lock("of the child"):
+                        time.sleep(0.3)
+                    os._exit(0)
+                print(os.waitpid(child, 0)[1], is_busy("green"))
+            for each in [support.in_thread(step) for _ in range(5)]:
+                each.result()
+            print(steps == ["in", "out"] * 5)
+            """
+        for before in (patch, f"import clusterd; {patch}"):
+            self.assertEqual(["lost", "0 True", "True"], self.here.output_of(program, before), before)
