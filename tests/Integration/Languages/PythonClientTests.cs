@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Cluster.Tests.DevCluster;
 
 namespace Cluster.Integration.Tests.Languages;
@@ -7,14 +8,16 @@ public sealed class PythonClientTests
 {
     private const string Page = "developing/python.md";
 
+    private static string Sources => $"{RepositoryLayout.Root}/api/Python";
+
     [Fact]
     public async Task The_client_takes_locks_and_follows_events()
     {
         using Workplace place = await Workplace.CreateWithoutGrpcAsync();
         await RunAsync(
             place,
-            $"{RepositoryLayout.Root}/api/Python",
-            "test_wire test_holders test_locks.LockTests test_decorator test_fork test_membership",
+            Sources,
+            "test_wire test_holders test_locks.LockTests test_session.SessionTests test_decorator test_fork test_membership",
             RunningCluster.LongLeases);
     }
 
@@ -27,6 +30,31 @@ public sealed class PythonClientTests
         await place.RunAsync(place.Example("developing/grpc.md", "--grpc_out"));
         File.WriteAllText(place["example.py"], place.Example("developing/grpc.md", "import grpc"));
         await RunAsync(place, place["root/usr/lib/python3/dist-packages"], "test_locks.FaultTests test_grpc");
+    }
+
+    [Fact]
+    [Tier(Tier.Shipped)]
+    public async Task No_interruption_exec_or_exit_leaves_a_lock_behind()
+    {
+        using Workplace place = await Workplace.CreateWithoutGrpcAsync();
+        await RunAsync(place, Sources, "test_interruptions test_process", RunningCluster.LongLeases);
+    }
+
+    [Fact]
+    [Tier(Tier.Full)]
+    public async Task A_session_with_many_locks_and_a_remote_caller_go_on_through_faults()
+    {
+        using Workplace place = await Workplace.CreateAsync("grpc_python_plugin");
+        await place.RunAsync(place.Example("developing/grpc.md", "--grpc_out") + place.Example("developing/grpc.md", "pki init"));
+        await RunAsync(place, Sources, "test_session.FaultTests test_remote", RunningCluster.LongLeases);
+    }
+
+    [Fact]
+    public void The_client_has_the_version_of_the_product()
+    {
+        string version = XDocument.Load($"{RepositoryLayout.Root}/Directory.Build.props").Descendants("Version").Single().Value;
+
+        Assert.Contains($"__version__ = \"{version}\"", File.ReadAllLines($"{Sources}/clusterd/__init__.py"));
     }
 
     [Fact]

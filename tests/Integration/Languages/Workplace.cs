@@ -47,6 +47,8 @@ internal sealed partial class Workplace : IDisposable
         .Replace("/etc/lockd", this["lockd"], StringComparison.Ordinal)
         .Replace("/run/cluster/members.sock", memberSocket, StringComparison.Ordinal)
         .Replace("10.0.0.1:7400", $"127.0.0.1:{_port}", StringComparison.Ordinal)
+        .Replace("10.0.0.2:7400", $"127.0.0.2:{_port}", StringComparison.Ordinal)
+        .Replace("10.0.0.2", "127.0.0.2", StringComparison.Ordinal)
         .Replace("10.0.0.1", "127.0.0.1", StringComparison.Ordinal);
 
     public Script Start(string commands)
