@@ -23,6 +23,12 @@ internal enum ClientKind
 
     /// <summary>As <see cref="RedisUnawaited"/>, on a key that was never used before.</summary>
     RedisUnawaitedNewNames,
+
+    /// <summary>The Python client of lockd.</summary>
+    Python,
+
+    /// <summary>The lock of redis-py.</summary>
+    RedisPy,
 }
 
 /// <summary>One line of the comparison.</summary>

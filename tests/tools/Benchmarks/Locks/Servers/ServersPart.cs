@@ -65,7 +65,9 @@ internal static class ServersPart
             }
         }
 
-        return [.. Medians(await NewNameRounds.RunAsync(options, clients, counts, targets)), .. Medians(rounds)];
+        List<ServerRow> newNames = await NewNameRounds.RunAsync(options, clients, counts, targets);
+        newNames.AddRange(await PythonRounds.RunAsync(options, cluster.Nodes[0].LockdSocket, redis?.UnixSocket));
+        return [.. Medians(newNames), .. Medians(rounds)];
     }
 
     private static IEnumerable<ServerRow> Medians(List<ServerRow> rounds) => rounds
