@@ -30,7 +30,7 @@ def _current_user(loop: object) -> object:
 
 
 class Terms(NamedTuple):
-    owner: int
+    owner: object
     address: Address
     connect_timeout: float
     name: str
@@ -69,8 +69,6 @@ class Claim:
         if not self.current:
             # A wait ends with a request that does not queue. Only the answer to that tells a conflict from an outage.
             yield from self._ask(time.monotonic() + _TRY_TIMEOUT_S, is_try=True)
-        if INHERITED:
-            self._release_inherited(lambda mode: mode == terms.mode)
 
     def _validate(self) -> None:
         _, _, _, name, mode, timeout, on_lost = self._terms
@@ -144,7 +142,7 @@ class Claim:
     def _follow_own_release(self) -> Steps:
         """A lock of a lost session may be in the way although this process has released it. The wait for that is bounded."""
         terms = self._terms
-        if not self._release_inherited(lambda mode: not are_compatible(mode, terms.mode)) and not self._debtor():
+        if not self._release_inherited() and not self._debtor():
             return
         seconds = terms.connect_timeout if terms.timeout is None else terms.timeout
         yield from self._ask(time.monotonic() + max(seconds, _OWN_RELEASE_TIMEOUT_S), is_try=False)
@@ -161,11 +159,16 @@ class Claim:
         terms = self._terms
         return next((each for each in LOST.copy() if each.address == terms.address and terms.name in each.table.owed), None)
 
-    def _release_inherited(self, has_mode: Callable[[int], bool]) -> bool:
+    def _release_inherited(self) -> bool:
         """A program that asks for a lock does not rely on the one from before `exec`."""
-        terms = self._terms
-        grants = [(runner, each) for runner in INHERITED.copy() for each in runner.table.held() if each.name == terms.name]
-        grants = [(runner, each) for runner, each in grants if runner.session.address == terms.address and has_mode(each.mode)]
+        name, mode = self._terms.name, self._terms.mode
+        grants = [
+            (runner, each)
+            for runner in INHERITED.copy()
+            if runner.session.address == self._terms.address
+            for each in runner.table.held()
+            if each.name == name and (each.mode == mode or not are_compatible(each.mode, mode))
+        ]
         for runner, request in grants:
             runner.release(request)
         return bool(grants)

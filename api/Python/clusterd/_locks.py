@@ -25,6 +25,7 @@ class Locks:
         path = os.path.abspath(socket or os.environ.get("CLUSTER_LOCKD_SOCKET") or "/run/lockd/lockd.sock")
         self._address = path, space or os.environ.get("CLUSTER_LOCK_SPACE") or "default"
         self._connect_timeout = connect_timeout
+        self._owner = object()  # The session is kept elsewhere, so that this object can be pickled.
 
     def lock(
         self, name: str, mode: Mode = Mode.EX, *, timeout: float | None = None, on_lost: Callable[[str], object] | None = None
@@ -33,7 +34,7 @@ class Locks:
 
         The end of the block or body raises LockLostError if the lock was lost, and in a child that was forked inside it.
         """
-        return LockScope(Terms(id(self), self._address, self._connect_timeout, name, mode, timeout, on_lost))
+        return LockScope(Terms(self._owner, self._address, self._connect_timeout, name, mode, timeout, on_lost))
 
     def acquire(
         self, name: str, mode: Mode = Mode.EX, *, timeout: float | None = None, on_lost: Callable[[str], object] | None = None
@@ -44,7 +45,7 @@ class Locks:
         and on a thread of its own. Raises LockBusyError, UnavailableError or RefusedError; no exception leaves a lock behind.
         """
         anchor = new_anchor()
-        claim = Claim(Terms(id(self), self._address, self._connect_timeout, name, mode, timeout, on_lost), weakref.ref(anchor))
+        claim = Claim(Terms(self._owner, self._address, self._connect_timeout, name, mode, timeout, on_lost), weakref.ref(anchor))
         try:
             for flag, seconds in claim.steps():
                 flag.wait(seconds)

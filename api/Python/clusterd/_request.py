@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import asyncio
 import enum
 import threading
 import weakref
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 
 from ._errors import ClusterError
 from ._waits import Flag
@@ -61,10 +62,17 @@ class Request:
         self.answered.set()
         return self.lost.is_set()
 
+    def run_on_lost(self) -> None:
+        if self.on_lost and isinstance(result := self.on_lost(str(self.error)), Coroutine):
+            if isinstance(self.loop, asyncio.AbstractEventLoop) and self.loop.is_running():
+                asyncio.run_coroutine_threadsafe(result, self.loop).result()
+            else:
+                asyncio.run(result)
+
     def call_on_lost(self, wait_s: float = 0) -> None:
         if self.on_lost:
             # On another thread, so that it may wait, also for a lock.
-            thread = threading.Thread(target=self.on_lost, args=(str(self.error),), name="lock lost", daemon=True)
+            thread = threading.Thread(target=self.run_on_lost, name="lock lost", daemon=True)
             try:
                 thread.start()
             except RuntimeError:

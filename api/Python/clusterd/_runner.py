@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import _thread
+import atexit
 import contextlib
 import inspect
 import os
@@ -16,7 +17,7 @@ from ._record import inherited
 from ._request import Request
 from ._session import LOST, Session
 from ._waits import Flag
-from ._wire import Address
+from ._wire import Address, encode, frame
 
 _CALLBACK_TIMEOUT_S = 1.0
 
@@ -26,7 +27,7 @@ _GREEN = {"eventlet", "gevent"}
 
 RUNNERS: set[Runner] = set()
 INHERITED: set[Runner] = set()
-_by_owner: dict[tuple[int, Address], Runner] = {}
+_by_owner: dict[tuple[object, Address], Runner] = {}
 _threads: set[int] = set()
 
 
@@ -94,7 +95,7 @@ class Runner:
                 _by_owner.pop(key, None)
 
 
-def runner_for(owner: int, address: Address) -> Runner:
+def runner_for(owner: object, address: Address) -> Runner:
     """The session of one `Locks`. If threads race here, two of them may share a session, which is as safe."""
     # At the interpreter's exit threads run no more, and a finalizer on a session's thread would wait for itself.
     if not sys.is_finalizing() and _thread.get_ident() not in _threads:
@@ -117,7 +118,7 @@ def runner_for(owner: int, address: Address) -> Runner:
     return runner
 
 
-def _take_unused(wanted: tuple[int, Address]) -> Runner | None:
+def _take_unused(wanted: tuple[object, Address]) -> Runner | None:
     # A program that makes a `Locks` for each lock must not collect connections.
     for key, runner in _by_owner.copy().items():
         if key[1] == wanted[1] and not runner.table.is_retired and not runner.table.in_use():
@@ -151,16 +152,16 @@ def _disown() -> list[Request]:
 def _after_fork() -> None:
     _threads.clear()
     lost = _disown()
-    frame, module = inspect.currentframe(), ""
-    while frame and (frame := frame.f_back):
-        module = str(frame.f_globals.get("__name__"))
+    caller, module = inspect.currentframe(), ""
+    while caller and (caller := caller.f_back):
+        module = str(caller.f_globals.get("__name__"))
         if module.partition(".")[0] not in _GREEN or module.endswith(".subprocess"):
             break
     # A callback is written to stop the holder's work. In a worker it would stop work that the parent's lock still protects.
     if module.partition(".")[0] not in _SPAWNERS | _GREEN:
         for request in lost:
-            if request.on_lost and is_green():
-                request.on_lost(str(request.error))  # The hub is not ready for the child yet.
+            if is_green():
+                request.run_on_lost()  # The hub is not ready for the child yet.
             else:
                 request.call_on_lost(_CALLBACK_TIMEOUT_S)  # A daemon forks again at once, which would cut the callback short.
 
@@ -174,5 +175,15 @@ def _after_exec() -> None:
             runner.start()
 
 
+def _at_exit() -> None:
+    """Without a goodbye, lockd would log a broken session for each program."""
+    _disown()
+    for table in [each.table for each in RUNNERS.copy() if not each.table.in_use()]:
+        table.is_retired = True
+        if not table.in_use() and (link := table.link):
+            link.try_send(frame(encode("ClientMessage", goodbye=b"")))
+
+
+atexit.register(_at_exit)
 os.register_at_fork(after_in_child=_after_fork)
 _after_exec()

@@ -162,6 +162,15 @@ class DecoratorTests(unittest.TestCase):
 
         self.assertRaisesRegex(clusterd.LockLostError, "operator", asyncio.run, job())
 
+    def test_a_coroutine_as_the_callback_runs_on_the_holders_loop(self):
+        async def main():
+            reasons = asyncio.Queue()
+            async with self.here.locks.lock(self.name, on_lost=reasons.put):
+                end_sessions()
+                self.assertIn("operator", await asyncio.wait_for(reasons.get(), DEADLINE))
+
+        self.assertRaises(clusterd.LockLostError, asyncio.run, main())
+
     def test_generators_take_no_step_after_the_loss_that_a_coroutine_awaits(self):
         steps = []
 
