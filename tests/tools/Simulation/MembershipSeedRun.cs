@@ -70,7 +70,7 @@ internal static class MembershipSeedRun
                 world.RunUntil(plan.FaultsEnd);
             }
 
-            new Recovery(world).Run();
+            new Worlds.Recovery(world).Run();
         }, () => world.Checks.EventCount);
     }
 }

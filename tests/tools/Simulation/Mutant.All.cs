@@ -291,6 +291,7 @@ internal sealed partial record Mutant
         .. OfKernels(),
         .. OfGate(),
         .. OfReleases(),
+        .. OfMatrix(),
         .. OfShutdowns(),
         .. OfRollbacks(),
         .. OfTolerance(),

@@ -1,3 +1,4 @@
+using Cluster.Simulation.Matrix;
 using Cluster.Simulation.Raft;
 
 namespace Cluster.Simulation;
@@ -38,13 +39,15 @@ internal static class SeedRun
     /// <param name="mutant">A mistake to make, or <see cref="Mutant.None"/>.</param>
     /// <param name="lines">How many lines of the trace to keep as text.</param>
     public static SeedResult Run(ulong seed, Mutant mutant, int lines = 0) =>
-        IsConsensus(seed) ? RaftSeedRun.Run(seed, mutant, lines) : MembershipSeedRun.Run(seed, mutant, lines);
+        mutant.Cell is { } cell ? CellRun.Run(cell, seed, mutant, lines).Run
+        : IsConsensus(seed) ? RaftSeedRun.Run(seed, mutant, lines)
+        : MembershipSeedRun.Run(seed, mutant, lines);
 
     /// <summary>The same world in which a mistake was made, without the mistake: what breaks here too says nothing of the mistake.</summary>
     public static SeedResult RunWithout(Mutant mutant, ulong seed) =>
-        IsConsensus(seed)
-            ? RaftSeedRun.Run(seed, Mutant.None, lines: 0)
-            : MembershipSeedRun.Run(seed, Mutant.None, guarded: mutant.Guarded);
+        mutant.Cell is { } cell ? CellRun.Run(cell, seed, Mutant.None).Run
+        : IsConsensus(seed) ? RaftSeedRun.Run(seed, Mutant.None, lines: 0)
+        : MembershipSeedRun.Run(seed, Mutant.None, guarded: mutant.Guarded);
 
     /// <summary>True when the world of a seed has only consensus.</summary>
     public static bool IsConsensus(ulong seed) => seed % 2 == 1 && seed < FirstWithTolerance;

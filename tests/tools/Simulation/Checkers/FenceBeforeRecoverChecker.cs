@@ -92,7 +92,7 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
 
         foreach (GroupMemberInfo member in gone)
         {
-            if (start.Group == ToyKernel.Group)
+            if (start.Group == ToyKernel.Group || ServiceNames.IsOwnGroup(start.Group))
             {
                 RequireEvidence(start, member);
                 continue;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Tests.Support.Matrix;
 
 namespace Cluster.Simulation.Cli;
 
@@ -10,6 +11,7 @@ internal sealed record Arguments
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
                              [--locks] [--tolerance] [--sessions] [--record] [--every N] [--check-determinism all|sample|none]
                              [--trace] [--list-mutants]
+               ./cluster sim --matrix [--cells PATTERN] [--sample N] [--minutes M] [--seed S] [--jobs J] [--trace]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
           --minutes M            run seeds for so long instead; without --from they begin at a random number
@@ -25,6 +27,9 @@ internal sealed record Arguments
           --record               with --mutants or --mutant: replace each record that no longer catches its mutant
           --check-determinism    which seeds are run twice and must give the same trace hash (default sample: one in ten)
           --trace                print the whole readable trace of each seed
+          --matrix               run each planned work with each fault; the seed decides the schedules and the sample
+          --cells PATTERN        only these cells: shape/work/fault/target/phase/duration, as in 'two,three/*/cut'
+          --sample N             only so many of the cells
           --list-mutants         print the mutants
           --help                 print this
 
@@ -61,6 +66,13 @@ internal sealed record Arguments
     /// <summary>Each how manieth seed is run twice; 0 for none.</summary>
     public int DeterminismEvery { get; init; } = 10;
 
+    public bool Matrix { get; init; }
+
+    /// <summary>Null for the whole matrix.</summary>
+    public IReadOnlyList<Cell>? Cells { get; init; }
+
+    public int? Sample { get; init; }
+
     public bool Trace { get; init; }
 
     public bool ListMutants { get; init; }
@@ -96,6 +108,9 @@ internal sealed record Arguments
                 "--sessions" => parsed with { Sessions = true },
                 "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
+                "--matrix" => parsed with { Matrix = true },
+                "--cells" => parsed with { Cells = FindCells(Value()) },
+                "--sample" => parsed with { Sample = (int)Number(name, Value(), 1, 1_000_000) },
                 "--trace" => parsed with { Trace = true },
                 "--list-mutants" => parsed with { ListMutants = true },
                 "--help" or "-h" => parsed with { Help = true },
@@ -103,7 +118,18 @@ internal sealed record Arguments
             };
         }
 
-        if (parsed is { Seeds: not null, Minutes: not null })
+        if (!parsed.Matrix && (parsed.Cells is not null || parsed.Sample is not null))
+        {
+            throw new FormatException("--cells and --sample choose from the matrix: add --matrix");
+        }
+
+        string[] ofMatrix = ["--matrix", "--cells", "--sample", "--minutes", "--seed", "--jobs", "--trace", "--help", "-h"];
+        if (parsed.Matrix && args.Except(ofMatrix).FirstOrDefault(each => each.StartsWith('-')) is { } foreign)
+        {
+            throw new FormatException($"{foreign} can't be used with --matrix: leave it out");
+        }
+
+        if (parsed is { Matrix: false, Seeds: not null, Minutes: not null })
         {
             throw new FormatException("--minutes and --seeds exclude each other: give one of them");
         }
@@ -149,6 +175,15 @@ internal sealed record Arguments
         "none" => 0,
         _ => throw new FormatException($"--check-determinism {text}: choose all, sample or none"),
     };
+
+    private static IReadOnlyList<Cell> FindCells(string pattern) => Cell.Matching(pattern) is { Count: > 0 } cells
+        ? cells
+        : throw new FormatException(
+            $"--cells {pattern}: no such cell; the parts are {Words<Shape>()} / {Words<Work>()} / {Words<FaultKind>()} / "
+            + $"{Words<Target>()} / {Words<Phase>()} / passing,permanent");
+
+    private static string Words<T>()
+        where T : struct, Enum => string.Join(',', Enum.GetValues<T>().Select(value => Cell.Word(value)));
 
     private static Mutant FindMutant(string name) =>
         Mutant.Find(name)

@@ -29,6 +29,11 @@ if (arguments.ListMutants)
     return 0;
 }
 
+if (arguments.Matrix)
+{
+    return new MatrixRunner(arguments, Console.Out).Run();
+}
+
 if (!arguments.Mutants && !arguments.Record)
 {
     return new Runner(arguments, Console.Out).Run();

@@ -60,6 +60,9 @@ internal sealed partial class SimulatedDisk
     /// <summary>How long a sync takes: bounds in milliseconds.</summary>
     public (double Min, double Max) SyncMs { get; set; } = Normal;
 
+    /// <summary>No sync that begins from now on ends before this time.</summary>
+    public long HangsUntil { get; set; }
+
     /// <summary>How likely a power cut leaves a sector that was being written with a flipped bit.</summary>
     public double Garble { get; set; }
 
@@ -238,7 +241,7 @@ internal sealed partial class SimulatedDisk
         Hand(log, count);
         _pending.Clear();
         _handed = true;
-        _time.After(span - (span / 8), () =>
+        _time.After(Math.Max(span - (span / 8), HangsUntil - _time.Now), () =>
         {
             if (life == _life)
             {

@@ -127,7 +127,8 @@ internal sealed class ToyLockHolder
         _heard = EventLog.PositionOf(clusterEvent);
         if (clusterEvent.KindCase == ClusterEvent.KindOneofCase.NodeChanged
             && clusterEvent.NodeChanged is { Draining: true } change
-            && change.Node == Machine.Id.Value)
+            && change.Node == Machine.Id.Value
+            && Machine.Units is null)
         {
             HearDrain();
         }
@@ -342,7 +343,7 @@ internal sealed class ToyLockHolder
             _locks.Tick(_daemon);
         }
 
-        _world.After(_random.Ms(8, 24), Work);
+        _world.After(_world.Plan.NextTurn(_random), Work);
     }
 
     private void TryJoin()

@@ -17,7 +17,7 @@ internal sealed class Daemon : HostProcess
     private readonly SortedDictionary<ulong, Action<CommandOutcome>> _requests = [];
     private readonly SortedDictionary<ulong, LogIndex> _reads = [];
     private readonly List<ToyLockHolder> _attached = [];
-    private readonly SortedSet<uint> _met = [];
+    private readonly Dictionary<uint, long> _heardAt = [];
     private readonly SortedDictionary<uint, int> _words = [];
     private bool _isResuming;
 
@@ -70,13 +70,13 @@ internal sealed class Daemon : HostProcess
                 HasWorkload = world.Plan.HasWorkloads && machine.Number != Orchestrator.Outsider,
                 ReleaseWait = Orchestrator.ReleaseWait,
                 SelfFencing = machine.Watchdog?.Guard ?? TimeSpan.Zero,
-                FeatureLevel = world.Plan.FeatureLevel,
+                FeatureLevel = machine.FeatureLevel ?? world.Plan.FeatureLevel,
                 Timing = world.Plan.Timing,
                 MaxUnpacedNodes = world.Plan.MaxUnpaced,
                 StoredTiming = stored,
                 Fencing = world.Plan.Fencing,
                 Quorum = world.Plan.Quorum,
-                Groups = new GroupPolicy { AckDeadline = SeedPlan.AckDeadline, LateMember = world.Plan.LateMember },
+                Groups = world.Plan.GroupPolicy,
                 Compaction = new CompactionPolicy { Entries = world.Plan.CompactEvery, RetryPause = TimeSpan.FromSeconds(1) },
                 Mutations = world.Mutant.Membership,
                 RestartMutations = world.Mutant.Restart,
@@ -152,7 +152,10 @@ internal sealed class Daemon : HostProcess
     public int WordsOf(uint node) => _words.GetValueOrDefault(node);
 
     /// <summary>Whether this life of the process has ever heard a node.</summary>
-    public bool HasMet(uint node) => _met.Contains(node);
+    public bool HasMet(uint node) => _heardAt.ContainsKey(node);
+
+    /// <summary>For how long it has not heard a node; null if it never has.</summary>
+    public TimeSpan? SilenceOf(uint node) => HasMet(node) ? TimeSpan.FromTicks((_world.Now - _heardAt[node]) / 100) : null;
 
     /// <summary>A lock holder of this machine asks to join its group through this process.</summary>
     public void Attach(ToyLockHolder holder) => _attached.Add(holder);
@@ -200,7 +203,7 @@ internal sealed class Daemon : HostProcess
 
     private void Met(uint node, bool takesPart)
     {
-        _met.Add(node);
+        _heardAt[node] = _world.Now;
         _words[node] = WordsOf(node) + (takesPart ? 1 : 0);
     }
 

@@ -27,7 +27,7 @@ internal sealed class Departure(World world, Daemon daemon, ToyLockHolder member
 
     private void Watch()
     {
-        if (_named.Length == 0 || !daemon.Alive)
+        if (_named.Length == 0 || !daemon.Alive || world.Mutant.Shell == Matrix.ShellMistake.KeepDeadHolders)
         {
             return;
         }

@@ -39,7 +39,7 @@ internal sealed partial class Machine
     /// <summary>Where others reach its daemon.</summary>
     public string Address => $"{Name}:7400";
 
-    protected override bool MayBoot => !AwaitsNumber && Duty != MachineDuty.Spare;
+    protected override bool MayBoot => !IsBroken && !AwaitsNumber && Duty != MachineDuty.Spare;
 
     /// <summary>What is on the disk of a node that this machine is or was, or what was when it was lost.</summary>
     public LogModel LogOf(NodeId id) => IsWiped && id == Id ? _replacedLog!

@@ -86,6 +86,7 @@ internal sealed partial class Machine : Host
 
         if (bmc.Supply is null || _cut.All(cut => cut))
         {
+            WasSwitchedOff |= IsOn || _isInFirmware;
             _isInFirmware = false;
             PowerOff(why, isWanted);
         }
@@ -122,7 +123,7 @@ internal sealed partial class Machine : Host
     public Daemon? Daemon => (Daemon?)Process;
 
     /// <summary>A clusterd that ended without disarming the watchdog left its mark: no other pets it before the machine has booted anew.</summary>
-    protected override bool MayStart => Watchdog is not { IsArmed: true };
+    protected override bool MayStart => !IsDaemonBroken && Units is not { IsStopping: true } && Watchdog is not { IsArmed: true };
 
     /// <summary>The lock holders that run now.</summary>
     public IReadOnlyList<ToyLockHolder> Holders => _processes;
@@ -185,7 +186,7 @@ internal sealed partial class Machine : Host
     /// <summary>A process that ended is replaced by its supervisor, unless the machine is being stopped.</summary>
     public void StartHolderLater(string group)
     {
-        if (_stopping || IsArbiter || Number > _world.Plan.Fleet.MachinesWithHolders)
+        if (_stopping || Units is not null || IsArbiter || Number > _world.Plan.Fleet.MachinesWithHolders)
         {
             return;
         }
@@ -195,10 +196,12 @@ internal sealed partial class Machine : Host
         {
             if (IsOn && boot == Boot && !_stopping && !_processes.Any(process => process.Group == group))
             {
-                _processes.Add(new ToyLockHolder(_world, this, group, ++_processIds, Random.Next()));
+                StartHolder(group);
             }
         });
     }
+
+    public void StartHolder(string group) => _processes.Add(new ToyLockHolder(_world, this, group, ++_processIds, Random.Next()));
 
     public void Forget(ToyLockHolder holder) => _processes.Remove(holder);
 
@@ -245,6 +248,7 @@ internal sealed partial class Machine : Host
     {
         Kernel = _world.Plan.HasKernels ? new ToyKernel(_world, this) : null;
         LockNode = _world.Plan.HasSessions ? new LockNode(_world, this) : null;
+        Units = _world.Plan.Cell is null ? null : new(_world, this);
         foreach (string group in _world.Plan.Groups)
         {
             StartHolderLater(group);
@@ -266,6 +270,7 @@ internal sealed partial class Machine : Host
         _stopping = false;
         _newestOfBoot = null;
         Kernel = null;
+        Units = null;
         LockNode?.PowerOff();
         LockNode = null;
         Watchdog?.PowerCut();

@@ -14,13 +14,14 @@ internal static class Resumption
         bool IsMember(ToyLockHolder holder) => holder.MemberKnown && holder.Incarnation == incarnation;
         bool isKept = former is not null && (former.IsAnnounced || former.Machine.Holders.Any(IsMember));
         isKept |= former?.Machine.Kernel is { } kernel && kernel.Mounted != MemberId.None && kernel.Incarnation == incarnation;
+        isKept |= former is { Machine.Units: not null, Core.IsInGroup: true };
         return isKept ? incarnation : Incarnation.None;
     }
 
     /// <summary>The log has decided: members that ended meanwhile are taken out, and the others repeat their requests.</summary>
     public static void Finish(World world, Daemon daemon)
     {
-        foreach (GroupRecord group in daemon.Core.State.Groups.Where(each => !each.IsKernelHeld).ToArray())
+        foreach (GroupRecord group in daemon.Core.State.Groups.Where(each => world.Plan.Groups.Contains(each.Name)).ToArray())
         {
             IEnumerable<GroupMember> departed = group.Departed.Where(each => !each.Clean).Select(each => each.Member);
             foreach (GroupMember member in group.Members.Select(each => each.Member).Concat(departed).ToArray())

@@ -238,7 +238,7 @@ internal sealed class SimulatedPower(World world)
                 bool isLate = attempt.Order.Operation.Value == 0 || !IsWanted(attempt.Order);
                 reached.SwitchOff(bmc, why, IsWanted(attempt.Order));
                 bool strands = attempt.HasExecutorRebooted || (isLate && attempt.OutlivesTargetAtNonMember);
-                if (world.Plan.Quorum.TwoNode && strands)
+                if (world.Plan.Quorum.TwoNode && strands && world.Plan.Cell is null)
                 {
                     // One of two nodes that has booted, or is no member, waits for its peer, so an operator must act.
                     world.After(SimTime.Seconds(3), () => reached.PowerOn("by hand"));

@@ -19,7 +19,6 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
     // Above the id of every member, so that no departure takes its locks out of the ledger.
     private const ulong FirstOwner = 1_000_000_000;
 
-    private static readonly long s_replayWindow = SimTime.Seconds(8);
     private static readonly LockMode[] s_modes = [.. Enum.GetValues<LockMode>(), LockMode.PR, LockMode.EX, LockMode.EX];
 
     // Released while it had no server.
@@ -44,6 +43,9 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
 
     /// <summary>The members for which the daemon has listed it as a holder.</summary>
     public List<ToyClient> Registrations { get; } = [];
+
+    /// <summary>The locks that it has yet to request, and then keeps. Null for a client that acts at random.</summary>
+    public Queue<(string Name, LockMode Mode)>? Script { get; set; }
 
     private ContainmentChecker Checker => world.Checks.Containment;
 
@@ -85,7 +87,15 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
             Array.ForEach([.. Locks], ReadAnswer);
         }
 
-        Act();
+        if (Script is null)
+        {
+            Act();
+        }
+
+        while (_session is not null && Script?.TryDequeue(out (string Name, LockMode Mode) next) == true)
+        {
+            Request(next.Name, next.Mode, LockFlags.None);
+        }
     }
 
     public override string ToString() => $"client {ProcessId} on {machine.Name}";
@@ -99,7 +109,7 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
             _unreported.Clear();
             Registrations.FindAll(each => each.Server != node.Server!.Member.Process).ForEach(former => former.LetGo());
         }
-        else if (_session is not null || world.Now - _connectedAt > s_replayWindow)
+        else if (_session is not null || world.Now - _connectedAt > SimTime.Seconds(Script is null ? 8 : 15))
         {
             _session = null;
             Checker.Lost(this);
@@ -137,11 +147,16 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
         }
         else if (turn < MaxLocks && _session is not null)
         {
-            LockId id = new(Owner, ++_requests);
-            Ledger.Requested(id, Checker.DrawName(random), random.Pick(s_modes), DrawFlags(), parent: null);
-            Locks.Add(Ledger.Find(id)!);
-            _session.Ask(Locks[^1]);
+            Request(Checker.DrawName(random), random.Pick(s_modes), DrawFlags());
         }
+    }
+
+    private void Request(string name, LockMode mode, LockFlags flags)
+    {
+        LockId id = new(Owner, ++_requests);
+        Ledger.Requested(id, name, mode, flags, parent: null);
+        Locks.Add(Ledger.Find(id)!);
+        _session!.Ask(Locks[^1]);
     }
 
     private void Use(UserLock entry)

@@ -51,6 +51,12 @@ internal sealed class LockNode : IRecordMemory
         }
     }
 
+    public LockClient StartClient()
+    {
+        Clients.Add(new LockClient(_world, _machine, this, _random));
+        return Clients[^1];
+    }
+
     public void PowerOff() => Array.ForEach([.. Clients], client => client.Exit("power off"));
 
     private void Tick()
@@ -60,12 +66,12 @@ internal sealed class LockNode : IRecordMemory
             return;
         }
 
-        if (Clients.Count < ClientCount)
+        if (Clients.Count < ClientCount && _world.Plan.Cell is null)
         {
-            Clients.Add(new LockClient(_world, _machine, this, _random));
+            StartClient();
         }
 
         Array.ForEach([.. Clients], client => client.Tick());
-        _world.After(_random.Ms(8, 24), Tick);
+        _world.After(_world.Plan.NextTurn(_random), Tick);
     }
 }

@@ -8,6 +8,9 @@ internal sealed class FencingPlan
     private const int FirstLevel = 1;
     private const int SecondLevel = 2;
 
+    /// <summary>One plain BMC for each machine, on a network of its own.</summary>
+    public FencingPlan() => (IsReplicated, Levels, ProbeEveryMs) = (true, 1, 30_000);
+
     /// <param name="seed">Decides everything.</param>
     /// <param name="levels">How many levels of switches each machine has.</param>
     /// <param name="mayReplicate">False where each daemon must go by its own configuration.</param>

@@ -5,6 +5,9 @@ internal sealed class FleetPlan
 {
     private const int MostMembers = 200;
 
+    /// <summary>Spares that are added only when a story says so.</summary>
+    public FleetPlan(int spares) => (Spares, MachinesWithHolders, TicksPerHeartbeat) = (spares, int.MaxValue, 2);
+
     public FleetPlan(RandomStream random, SeedClass seedClass, int founders)
     {
         Spares = seedClass switch

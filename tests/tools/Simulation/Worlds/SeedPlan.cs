@@ -5,7 +5,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Simulation.Worlds;
 
 /// <summary>What a seed decides before the world begins.</summary>
-internal sealed class SeedPlan
+internal sealed partial class SeedPlan
 {
     /// <summary>More node numbers than any seed uses up.</summary>
     private const int MostNumbers = 300;

@@ -15,7 +15,7 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
            from phase in Enum.GetValues<Phase>()
            from isPermanent in (bool[])[false, true]
            let cell = new Cell(shape, work, fault, target, phase, isPermanent)
-           where cell.HasWork && cell.HasTarget && cell.HasPhase && cell.HasFault
+           where cell.HasWork && cell.HasTarget && cell.HasPhase && cell.HasFault && cell.HasVictim
            select cell,
     ];
 
@@ -39,8 +39,7 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
     private bool HasTarget => Target switch
     {
         Target.Bystander => Shape != Shape.Two && (Shape != Shape.TwoAndArbiter || !NeedsWorkload),
-        Target.BystanderOfLeader => Work is not (Work.Settings or Work.Devices or Work.ColdStart or Work.AddNode),
-        Target.WorkedLeader => Work is not (Work.Settings or Work.Devices or Work.ColdStart or Work.AddNode),
+        _ when WorksOnLeader => Work is not (Work.Settings or Work.Devices or Work.ColdStart or Work.AddNode),
         _ => true,
     };
 
@@ -63,6 +62,23 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
         FaultKind.DeadBmc or FaultKind.ClientPause => Phase == Phase.Before || Work == Work.None,
         _ => true,
     };
+
+    // What the work has stopped by then can't hang or be killed. It can still fail to come back.
+    private bool HasVictim => (Work, Phase) switch
+    {
+        (Work.ColdStart, Phase.Before or Phase.Start) => OutlastsBoot,
+        (Work.Shutdown, Phase.End) => !NeedsWorkload,
+        _ when !StrikesWorked => true,
+        (Work.Reboot or Work.DrainedReboot or Work.Drill, Phase.Middle) => OutlastsBoot,
+        (Work.RemoveNode or Work.ReplaceNode, >= Phase.Middle) or (Work.SilentMaintenance, >= Phase.Middle) =>
+            Fault is FaultKind.PowerLoss or FaultKind.Blackout,
+        (Work.Drain or Work.DrainedMaintenance, >= Phase.Middle) => !NeedsWorkload,
+        (Work.LockdStop, Phase.End) => Fault is not (FaultKind.LockdDeath or FaultKind.LockdHang or FaultKind.BlockedLockPort),
+        _ => true,
+    };
+
+    private bool OutlastsBoot => Fault is FaultKind.None or FaultKind.Blackout or (>= FaultKind.Cut and <= FaultKind.HungDisk)
+        || (IsPermanent && Fault is FaultKind.PowerLoss or FaultKind.DaemonDeath or FaultKind.LockdDeath or FaultKind.SupervisorDeath);
 
     /// <summary>A value as names and reports spell it.</summary>
     public static string Word(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");

@@ -27,8 +27,14 @@ public sealed record MachineObservation(string Name)
     /// <summary>The operator has put it into maintenance.</summary>
     public bool IsInMaintenance { get; init; }
 
-    /// <summary>The operator has taken its vote away, or it is new and never got to work.</summary>
+    /// <summary>It is new, and has never joined.</summary>
     public bool HasNoVote { get; init; }
+
+    /// <summary>The votes that the operator has given it.</summary>
+    public int Votes { get; init; } = 1;
+
+    /// <summary>It has booted since the fault struck, here or elsewhere.</summary>
+    public bool HasBootedSinceFault { get; init; }
 
     /// <summary>The operator has asked for it to be fenced.</summary>
     public bool IsFenceRequested { get; init; }

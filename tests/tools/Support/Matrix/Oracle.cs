@@ -84,9 +84,10 @@ public static class Oracle
     /// <summary>Why nothing at all has to work. One of two nodes is a majority once the other is known to be stopped.</summary>
     private static Excuse? Outage(IReadOnlyList<MachineObservation> all, bool isTwoNode)
     {
-        int present = all.Count(each => !each.HasNoVote && !each.IsAbsent);
-        return isTwoNode && present == 1 ? all.Select(Wait).FirstOrDefault(excuse => excuse is not null)
-            : 2 * present <= all.Count(each => !each.HasNoVote) ? Excuse.NoMajority
+        MachineObservation[] voters = [.. all.Where(each => !each.HasNoVote)];
+        MachineObservation[] present = [.. voters.Where(each => !each.IsAbsent)];
+        return isTwoNode && present is [{ HasBootedSinceFault: false }] ? all.Select(Wait).FirstOrDefault(rule => rule is not null)
+            : 2 * present.Sum(each => each.Votes) <= voters.Sum(each => each.Votes) ? Excuse.NoMajority
             : null;
     }
 

@@ -42,7 +42,7 @@ public enum Work
     /// <summary>A node is removed, and a new machine is added in its place.</summary>
     ReplaceNode,
 
-    /// <summary>A node's vote is taken away and given back.</summary>
+    /// <summary>A node is given a second vote, which is then taken back.</summary>
     Votes,
 
     /// <summary>A cluster setting changes.</summary>

@@ -1,0 +1,28 @@
+using Cluster.Simulation.Matrix;
+
+namespace Cluster.Simulation.Machines;
+
+/// <content>What a machine has in a cell of the matrix, where faults may outlast a boot.</content>
+internal sealed partial class Machine
+{
+    /// <summary>The service manager of this boot; null in other worlds.</summary>
+    public Units? Units { get; private set; }
+
+    /// <summary>What the installed release understands; null for the plan's level.</summary>
+    public uint? FeatureLevel { get; set; }
+
+    /// <summary>It does not boot.</summary>
+    public bool IsBroken { get; set; }
+
+    public bool IsDaemonBroken { get; set; }
+
+    public bool IsLockdBroken { get; set; }
+
+    public bool IsSupervisorBroken { get; set; }
+
+    /// <summary>The operator keeps its lock server stopped.</summary>
+    public bool IsLockdDisabled { get; set; }
+
+    /// <summary>A fence device has taken its power while it had some.</summary>
+    public bool WasSwitchedOff { get; private set; }
+}

@@ -1,0 +1,133 @@
+using Cluster.Simulation.Faults;
+using Cluster.Simulation.Holders;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Power;
+using Cluster.Simulation.Worlds;
+using Cluster.Tests.Support.Matrix;
+
+namespace Cluster.Simulation.Matrix;
+
+/// <summary>The one fault of a cell. Nothing but its own time ends a passing one.</summary>
+internal sealed class CellFault(World world, Cell cell, Machine target)
+{
+    private static readonly long s_forEver = SimTime.Seconds(100_000);
+
+    // Null for a fault that neither a boot nor a new process ends.
+    private Func<bool>? _hasEffect;
+    private long _endsAt;
+
+    public Machine Target => target;
+
+    public long? StruckAt { get; private set; }
+
+    /// <summary>When the return of power last booted a machine.</summary>
+    public long PowerBackAt { get; private set; }
+
+    public bool Lasts => world.Now < _endsAt && _hasEffect?.Invoke() != false;
+
+    /// <summary>A passing fault outlasts the tolerance and a fence race, unless it is brief by its nature.</summary>
+    private long Span => cell.IsPermanent ? s_forEver : SimTime.Seconds(cell.Fault switch
+    {
+        FaultKind.None => 0,
+        FaultKind.DaemonDeath or FaultKind.LockdDeath or FaultKind.SupervisorDeath => 1,
+        FaultKind.Pause or FaultKind.Blackout => 4,
+        _ => 20,
+    });
+
+    public void Strike()
+    {
+        world.Trace.Line(target.Number, $"fault: {Cell.Word(cell.Fault)}");
+        (StruckAt, _endsAt) = (world.Now, world.Now + Span);
+        Machine[] others = [.. world.Machines.Where(each => each != target)];
+        switch (cell.Fault)
+        {
+            case FaultKind.PowerLoss:
+                target.IsBroken = cell.IsPermanent;
+                CutPower(target, Span);
+                int boot = target.Boot;
+                _hasEffect = () => target.Boot == boot;
+                break;
+            case FaultKind.Blackout:
+                target.IsBroken = cell.IsPermanent;
+                Array.ForEach([.. world.Machines], machine => CutPower(machine, SimTime.Seconds(4)));
+                break;
+            case FaultKind.Hang or FaultKind.Pause:
+                target.IsBroken = cell.IsPermanent;
+                target.Pause(Span);
+                _hasEffect = () => target.Paused || target.IsBroken;
+                break;
+            case FaultKind.Cut or FaultKind.OneWayCut:
+                CutSet cut = new([.. others.Select(each => each.Number)], [target.Number]);
+                cut.Apply(world.Network, cell.Fault == FaultKind.Cut);
+                world.After(Span, () => cut.Undo(world.Network, cell.Fault == FaultKind.Cut));
+                break;
+            case FaultKind.BlockedLockPort:
+                Array.ForEach(others, other => world.LockLinks.Cut(other, target, Span));
+                break;
+            case FaultKind.DeadBmc:
+                target.Bmcs[0].Fault = BmcFault.Unreachable;
+                world.After(Span, () => target.Bmcs[0].Fault = BmcFault.None);
+                break;
+            case FaultKind.HungDisk:
+                target.Disk.HangsUntil = _endsAt;
+                break;
+            default:
+                StrikeProcess();
+                break;
+        }
+    }
+
+    private void StrikeProcess()
+    {
+        (Daemon? daemon, ToyLockHolder? lockd) = (target.Daemon, target.Units?.Lockd.Process);
+        switch (cell.Fault)
+        {
+            case FaultKind.DaemonDeath:
+                target.IsDaemonBroken = cell.IsPermanent;
+                target.CrashProcess(Span);
+                break;
+            case FaultKind.DaemonHang:
+                target.PauseProcess(Span);
+                _hasEffect = () => daemon is { Alive: true };
+                break;
+            case FaultKind.LockdDeath:
+                target.IsLockdBroken = cell.IsPermanent;
+                lockd?.Exit("it is killed");
+                break;
+            case FaultKind.LockdHang:
+                lockd?.Hang(Span);
+                _hasEffect = () => lockd is { Alive: true };
+                break;
+            case FaultKind.SupervisorDeath:
+                target.IsSupervisorBroken = cell.IsPermanent;
+                target.Units?.Supervisor.Exit("it is killed");
+                break;
+            case FaultKind.SupervisorHang:
+                target.Units?.Supervisor.Hang(Span);
+                _hasEffect = () => target.Units is { Supervisor.Hangs: true };
+                break;
+            case FaultKind.ClientPause:
+                target.LockNode?.Clients.ForEach(client => client.PausedUntil = _endsAt);
+                break;
+        }
+    }
+
+    private void CutPower(Machine machine, long span)
+    {
+        if (!machine.IsOn)
+        {
+            return;
+        }
+
+        int boot = machine.Boot;
+        machine.PowerOff("its power has failed");
+        world.After(span, () =>
+        {
+            if (machine.Boot == boot)
+            {
+                PowerBackAt = world.Now;
+                machine.PowerOn("power is back");
+            }
+        });
+    }
+}

@@ -1,0 +1,172 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Membership;
+using Cluster.Simulation.Faults;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+using Cluster.Tests.Support.Matrix;
+
+namespace Cluster.Simulation.Matrix;
+
+/// <summary>Runs one cell: a healthy cluster, the work with its fault, and then the oracle. All other checkers watch too.</summary>
+internal sealed class CellRun
+{
+    /// <summary>While anything is amiss, a good result counts only after this time, which outlasts a fence race.</summary>
+    private static readonly long s_watch = SimTime.Seconds(30);
+
+    private readonly World _world;
+    private readonly Cell _cell;
+    private readonly Terminal _terminal;
+    private readonly Users _users;
+    private Judgement? _judgement;
+
+    private CellRun(World world, Cell cell)
+    {
+        (_world, _cell, _terminal) = (world, cell, new Terminal(world));
+        _users = new Users(world, _terminal);
+    }
+
+    public static CellResult Run(Cell cell, ulong seed, Mutant mutant, int lines = 0)
+    {
+        World world = new(new SeedPlan(cell, seed), mutant, lines);
+        CellRun run = new(world, cell);
+        SeedResult result = SeedResult.Of(world, run.Tell, () => world.Checks.EventCount);
+        return new CellResult(cell, result with { Seed = seed }, run._judgement);
+    }
+
+    private void Tell()
+    {
+        Bootstrap();
+        Machine leader = Victim.Leader(_world)!;
+        Machine worked = _cell.WorksOnLeader ? leader : _world.Members.First(each => each != leader);
+        Machine target = _cell.Target switch
+        {
+            Target.Leader => leader,
+            Target.Bystander => _world.Members.Last(each => each != leader),
+            Target.BystanderOfLeader => _world.Members.First(each => each != leader),
+            _ => worked,
+        };
+        StartWorkload(worked);
+        _world.Trace.Line(0, $"operator: {_cell}: {leader.Name} leads, {worked.Name} is worked on, {target.Name} is struck");
+        CellFault fault = new(_world, _cell, target);
+        PlannedWork work = new(_world, _cell, _terminal, worked, fault);
+        work.Run();
+        _terminal.Until(() => _cell.IsPermanent || !fault.Lasts);
+        _judgement = Judge(work, fault);
+        if (!_judgement.Passes)
+        {
+            throw new ViolationException("L7", _judgement.ToString());
+        }
+    }
+
+    private void Bootstrap()
+    {
+        uint level = _cell.Work == Work.Upgrade ? FeatureLevels.Understood - 1 : FeatureLevels.Understood;
+        foreach (Machine machine in _world.Machines)
+        {
+            machine.FeatureLevel = level;
+            machine.PowerOn("the first time");
+        }
+
+        Require(_terminal.Until(() => _world.Members.All(each => each.Daemon?.Core.State.FeatureLevel == level)), "the nodes join");
+        Require(_world.Members.All(each => _terminal.DefineDevice(each, address: "first")), "the devices are defined");
+        if (_cell.Shape == Shape.TwoAndArbiter)
+        {
+            Require(_terminal.Add(_world.Machines[2], isArbiter: true), "the arbiter is added");
+            _world.Machines[2].PowerOn("the first time");
+        }
+
+        Require(
+            _terminal.Until(() => _terminal.State.Voters.Count == _cell.Machines
+                && _world.Members.All(each => each.IsArbiter || each.LockNode?.Server is not null)),
+            "all nodes vote and serve");
+    }
+
+    private void StartWorkload(Machine worked)
+    {
+        _users.Start();
+        ServiceSpec spec = ServiceRules.Normalized(new() { Resources = [new() { Name = "db", Agent = "pgsql" }] });
+        Require(
+            _terminal.Ask(() => ServiceCommands.Define(_terminal.Services, "db", spec, Terminal.Who, isForced: false)!)
+                && _terminal.Move(worked),
+            "the service starts");
+        Require(_terminal.Until(() => _users.HoldOwnLocks), "locks are granted");
+        bool isHealthy = _terminal.Until(() => NodeStatus.Of(_world, worked)!.Healthy);
+        Require(isHealthy, $"it is healthy: {string.Join("; ", NodeStatus.Of(_world, worked)!.Attention.Select(each => each.Problem))}");
+    }
+
+    private void Require(bool isSo, string what)
+    {
+        if (!isSo)
+        {
+            throw new ViolationException("setup", $"not before the work: {what} {_terminal.Outcome?.Detail}");
+        }
+    }
+
+    /// <summary>Observes until the cell is decided. It passes once two rounds in a row are good.</summary>
+    private Judgement Judge(PlannedWork work, CellFault fault)
+    {
+        (long began, bool wasGood) = (_world.Now, false);
+        while (true)
+        {
+            _terminal.Wait(2);
+            _users.Probe();
+            MachineObservation[] machines =
+                [.. _world.Members.Where(each => !_terminal.State.IsRemoved(each.Id)).Select(each => Observe(each, work, fault))];
+            Judgement judgement = Oracle.Judge(new Observation(machines)
+            {
+                IsTwoNode = _cell.Shape == Shape.Two && machines.Count(each => !each.HasNoVote) == 2,
+                IsShutDown = work.IsShutDown,
+                FalseAnswer = work.FalseAnswer,
+                Unanswered = work.Unanswered,
+            });
+            _world.Trace.Line(0, $"oracle: {judgement}");
+            bool isAmiss = judgement.Excuses.Count > 0 || work.IsShutDown || (fault.Lasts && fault.Target.IsOn);
+            long left = isAmiss ? began + s_watch - _world.Now : 0;
+            bool isOver = judgement.Passes ? wasGood && left <= 0 : _world.Now > began + SimTime.Of(Oracle.Limit);
+            if (isOver || judgement.IsFinal)
+            {
+                return judgement;
+            }
+
+            // Rounds are the dearest part of a long wait.
+            wasGood = judgement.Passes;
+            _world.RunUntil(_world.Now + (wasGood ? Math.Max(0, left) : (_world.Now - began) / 4));
+        }
+    }
+
+    // Whether a command without an answer took effect is looked up in the log's state, as an operator would.
+    private MachineObservation Observe(Machine machine, PlannedWork work, CellFault fault)
+    {
+        ClusterState state = _terminal.State;
+        NodeRecord node = state.FindNode(machine.Id)!;
+        ClusterDocument? status = NodeStatus.Of(_world, machine);
+        foreach (AttentionDocument item in status?.Attention ?? [])
+        {
+            _world.Trace.Line(machine.Number, $"status: {item.Problem}; {item.Remedy}");
+        }
+
+        (bool isWorked, bool isTarget) = (machine == work.Worked, machine == fault.Target);
+        return new MachineObservation(machine.Name)
+        {
+            IsArbiter = machine.IsArbiter,
+            Fault = isTarget ? _cell.Fault : FaultKind.None,
+            FaultLasts = isTarget && fault.Lasts,
+            IsOn = machine.IsOn,
+            IsStopped = work.KeepsStopped(machine),
+            IsLockdStopped = machine.IsLockdDisabled,
+            IsDrained = isWorked && node.IsDraining && (work.WantsDrain || state.Drills.Running is not null),
+            IsInMaintenance = isWorked && node.IsMaintained,
+            HasNoVote = machine == _world.Machines[^1] && node.Incarnation.Value == 0,
+            Votes = _cell.Work == Work.Votes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
+            HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt,
+            IsFenceRequested = isWorked && _cell.Work == Work.Drill,
+            WasPoweredOff = machine.WasSwitchedOff,
+            TakesLocks = _users.Served.Contains(machine),
+            IsOwnLockStuck = _users.Stuck.Contains(machine),
+            RunsService = machine is { Paused: false, Units.Supervisor.RunsService: true },
+            SaysHealthy = status?.Healthy,
+            ShowsWayOut = status is not null && NodeStatus.ShowsWayOut(status),
+        };
+    }
+}

@@ -1,0 +1,52 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Server.Cluster;
+using Cluster.Consensus;
+using Cluster.Membership;
+using Cluster.Runtime;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+
+namespace Cluster.Simulation.Matrix;
+
+/// <summary>What <c>clusterctl status</c> shows on a machine, by the daemon's real projection and advice.</summary>
+internal static class NodeStatus
+{
+    /// <returns>Null if its daemon does not answer.</returns>
+    public static ClusterDocument? Of(World world, Machine machine)
+    {
+        if (machine.Daemon is not { Paused: false } daemon)
+        {
+            return null;
+        }
+
+        (ClusterNode node, MonotonicTime now) = (daemon.Core, machine.Clock.Now);
+        ClusterDocument known = new ClusterProjection("matrix", machine.Id, world.Plan.Fencing).Copy(node, node.State, now)();
+        ClusterDocument status = Advisor.Judge(known, new LocalFacts
+        {
+            Now = DateTime.UnixEpoch.AddMilliseconds(Daemon.WallClockMs(world.Now)),
+            Timing = node.Settings.Timing,
+            SinceQuorum = node.LeaderSeenAt == MonotonicTime.DistantPast ? null : now - node.LeaderSeenAt,
+            Peers = node.State.Nodes.ToDictionary(peer => peer.Id.Value, peer => LinkTo(peer, daemon)),
+            Votes = node.State.Voters.ToDictionary(voter => voter.Value, node.State.VotesOf),
+            Quorum = node.IsQuorate(now) ? null : QuorumFacts.Of(node, "data", now),
+            Condition = new NodeCondition(),
+        });
+        return world.Mutant.Shell switch
+        {
+            ShellMistake.SayHealthy => status with { Healthy = true },
+            ShellMistake.GiveNoRemedy => status with { Attention = [.. status.Attention.Select(each => each with { Remedy = "" })] },
+            _ => status,
+        };
+    }
+
+    /// <summary>Whether it advises anything but patience.</summary>
+    public static bool ShowsWayOut(ClusterDocument status) =>
+        status.Attention.Any(item => item.Remedy.Length > 0 && !item.Remedy.StartsWith("wait:", StringComparison.Ordinal));
+
+    private static PeerLinkStatus LinkTo(NodeRecord peer, Daemon daemon)
+    {
+        TimeSpan? silence = daemon.SilenceOf(peer.Id.Value);
+        bool isHeard = silence < daemon.Core.Settings.Timing.Lease;
+        return new PeerLinkStatus(peer.Id, peer.Name, isHeard, isHeard, null, 0, 0, 0, [], 0, 0) { SilentFor = silence };
+    }
+}

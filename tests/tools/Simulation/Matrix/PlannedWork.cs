@@ -1,0 +1,299 @@
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Simulation.Faults;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+using Cluster.Tests.Support.Matrix;
+
+namespace Cluster.Simulation.Matrix;
+
+/// <summary>The operator follows the manual, and gives up at the first step that keeps failing.</summary>
+internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Machine worked, CellFault fault)
+{
+    // Longer than the tolerance.
+    private const double FirmwareSeconds = 10;
+
+    private readonly RandomStream _random = world.Stream("work");
+    private readonly List<(Machine Machine, int Boot)> _stopped = [];
+    private long? _shutdownBeganAt;
+    private string? _falseAnswer;
+
+    public Machine Worked => worked;
+
+    /// <summary>The operator has asked for a drain, and has not been told that it has ended.</summary>
+    public bool WantsDrain { get; private set; }
+
+    public string? FalseAnswer => _falseAnswer ??=
+        IsShutdownReported && world.Members.FirstOrDefault(each => each.Units is { Supervisor.RunsService: true }) is { } busy
+            ? $"the shutdown has succeeded, but the service runs on {busy.Name}"
+            : null;
+
+    /// <summary>A drill can't end without quorum.</summary>
+    public string? Unanswered => terminal.State.Drills.Running is not null
+        && world.Members.Any(each => each.Daemon is { Paused: false } daemon && each.Clock.Now < daemon.Core.LeaseDeadline)
+        ? "the drill"
+        : null;
+
+    public bool IsShutDown =>
+        cell.Work == Work.Shutdown && (IsShutdownReported || world.Members.Any(each => each.Units is { IsStopping: true }));
+
+    // Machines that boot when their power returns start the cluster, as the manual says.
+    private bool IsShutdownReported => cell.Work == Work.Shutdown && _shutdownBeganAt > fault.PowerBackAt;
+
+    public bool KeepsStopped(Machine machine) => machine.Boot == 0 || _stopped.Contains((machine, machine.Boot));
+
+    public void Run()
+    {
+        bool isDone = (cell.Work != Work.ColdStart || PowerAllOff()) && Begin() && Steps() && At(Phase.End);
+        world.Trace.Line(0, $"operator: the work is {(isDone ? "done" : "given up")}");
+        if (!isDone && (fault.StruckAt is null || cell.Fault == FaultKind.None))
+        {
+            throw new ViolationException("work", $"it fails without a fault: {terminal.Outcome?.Detail}");
+        }
+
+        terminal.Until(() => fault.StruckAt is not null);
+    }
+
+    private bool Steps() => cell.Work switch
+    {
+        Work.None => true,
+        Work.Drain => Drain(),
+        Work.Maintenance => Configure(new() { Maintenance = true }),
+        Work.DrainedMaintenance => Drain() && At(Phase.Middle) && Configure(new() { Maintenance = true }),
+        Work.SilentMaintenance => Configure(new() { Maintenance = true }) && At(Phase.Middle) && Silence(),
+        Work.Reboot => Reboot(),
+        Work.DrainedReboot => Drain() && Reboot() && Resume(),
+        Work.Restart => Restart(),
+        Work.LockdStop => StopLockd(),
+        Work.Upgrade => Upgrade(),
+        Work.AddNode => terminal.Add(world.Machines[^1], isArbiter: false) && At(Phase.Middle) && Boot(world.Machines[^1]),
+        Work.RemoveNode => Drain() && Stop() && At(Phase.Middle) && Remove(),
+        Work.ReplaceNode => Drain() && Stop() && Remove()
+            && terminal.Add(world.Machines[^1], isArbiter: false) && At(Phase.Middle) && Boot(world.Machines[^1]),
+        Work.Votes => SetVotes(2) && At(Phase.Middle) && SetVotes(1),
+        Work.Settings => ChangeSettings(),
+        Work.Devices => terminal.DefineDevice(worked, address: "second"),
+        Work.Drill => Drill(),
+        Work.Move => Move(),
+        Work.Shutdown => ShutDown(),
+        _ => ColdStart(),
+    };
+
+    private bool Begin()
+    {
+        if (cell.Phase == Phase.Before)
+        {
+            fault.Strike();
+            terminal.Wait(_random.Between(0.5, 3));
+        }
+        else if (cell.Phase == Phase.Start)
+        {
+            world.After(_random.LogMs(0.3, 500), fault.Strike);
+        }
+
+        return true;
+    }
+
+    private bool At(Phase phase)
+    {
+        if (cell.Phase == phase)
+        {
+            fault.Strike();
+        }
+
+        return true;
+    }
+
+    /// <summary>A command has succeeded, so this must be so, unless the fault has struck that machine meanwhile.</summary>
+    private bool Claim(Machine machine, bool isSo, string what)
+    {
+        bool isOvertaken = fault.StruckAt is not null && cell.Fault != FaultKind.None
+            && (machine == fault.Target || cell.Fault == FaultKind.Blackout || machine.WasSwitchedOff);
+        _falseAnswer ??= isSo || isOvertaken ? null : what;
+        return true;
+    }
+
+    private bool Configure(NodeConfigure change)
+    {
+        (change.Node, change.Who) = (worked.Id.Value, Terminal.Who);
+        return terminal.Ask(() => new Command { NodeConfigure = change });
+    }
+
+    private bool Drain()
+    {
+        WantsDrain = true;
+        return Configure(new() { Draining = true })
+            && terminal.Until(() => terminal.State.Groups.All(group =>
+                group.Members.All(each => each.Member.Node != worked.Id) && group.Departed.All(each => each.Member.Node != worked.Id)))
+            && Claim(worked, worked.Units is not { Supervisor.RunsService: true }, "the drained node runs the service");
+    }
+
+    private bool Resume()
+    {
+        WantsDrain = !Configure(new() { Draining = false });
+        return !WantsDrain;
+    }
+
+    private bool Silence()
+    {
+        _stopped.Add((worked, worked.Boot));
+        worked.Pause(SimTime.Seconds(100_000));
+        terminal.Wait(FirmwareSeconds);
+        return true;
+    }
+
+    private bool LogIn() => terminal.Until(() => worked is { Paused: false, Units: not null });
+
+    private bool Stop()
+    {
+        if (!LogIn())
+        {
+            return false;
+        }
+
+        Units units = worked.Units!;
+        _stopped.Add((worked, worked.Boot));
+        units.Stop();
+        return terminal.Until(() => units.HasStopped || worked.Units != units, 4 * Terminal.Patience) && worked.Units == units;
+    }
+
+    private bool Reboot()
+    {
+        if (!Stop())
+        {
+            return false;
+        }
+
+        worked.PowerOff("it reboots");
+        worked.PowerIntoFirmware();
+        At(Phase.Middle);
+        terminal.Wait(FirmwareSeconds);
+        return Boot(worked);
+    }
+
+    private bool Boot(Machine machine)
+    {
+        machine.PowerOn("as planned");
+        return !machine.IsBroken && terminal.Until(() => machine.Daemon is { Core.Incarnation.Value: > 0 });
+    }
+
+    private bool Restart()
+    {
+        if (!terminal.Until(() => worked.Daemon is { Paused: false }))
+        {
+            return false;
+        }
+
+        Daemon former = worked.Daemon!;
+        DaemonRestart.Begin(world, former, grace: TimeSpan.FromSeconds(15), away: SimTime.Seconds(1), () => At(Phase.Middle));
+        return terminal.Until(() => !former.Alive || !former.IsPreparingRestart) && !former.Alive
+            && terminal.Until(() => worked.Daemon is { Paused: false, Core.Incarnation.Value: > 0 });
+    }
+
+    private bool Upgrade()
+    {
+        worked.FeatureLevel = FeatureLevels.Understood;
+        if (!Restart())
+        {
+            return false;
+        }
+
+        worked.Units!.Supervisor.Exit("it is upgraded");
+        if (worked.Units.Lockd.Process is { Hangs: false } lockd)
+        {
+            lockd.Leave();
+        }
+
+        return true;
+    }
+
+    private bool StopLockd()
+    {
+        worked.IsLockdDisabled = LogIn();
+        return worked.IsLockdDisabled && terminal.Until(() => worked.Units?.Lockd.Process is null);
+    }
+
+    private bool Remove() => terminal.Ask(() => new Command { NodeRemove = new() { Node = worked.Id.Value, Who = Terminal.Who } })
+        && terminal.Until(() => !terminal.State.Configuration.IsVoter(worked.Id));
+
+    private bool SetVotes(uint votes) =>
+        Configure(new() { Votes = votes }) && terminal.Until(() => terminal.State.VotesOf(worked.Id) == votes);
+
+    private bool ChangeSettings()
+    {
+        ClusterSettings next = ClusterSettings.Default with
+        {
+            Timing = world.Plan.Timing with { Lease = TimeSpan.FromSeconds(2), Tolerance = TimeSpan.FromSeconds(7) },
+            Quorum = world.Plan.Quorum,
+            Groups = world.Plan.GroupPolicy,
+        };
+        return terminal.Ask(() => new Command
+        {
+            SettingsChange = new() { BasedOn = terminal.State.Settings.Version, Settings = next.ToSettings(), Who = Terminal.Who },
+        });
+    }
+
+    private bool Drill()
+    {
+        DrillOpen open = new() { Node = worked.Id.Value, Who = Terminal.Who, IdempotencyKey = "drill", Reason = "practice" };
+        open.DrainTimeoutMs = open.BootTimeoutMs = 30_000;
+        return terminal.Ask(() => new Command { DrillOpen = open })
+            && terminal.Until(() => worked.WasSwitchedOff || terminal.State.Drills.Running is null)
+            && At(Phase.Middle)
+            && terminal.Until(() => terminal.State.Drills.Running is null)
+            && terminal.State.Drills.All.Last().Result == DrillResult.DrillPassed
+            && Claim(worked, worked.WasSwitchedOff, "the drill has passed, but the machine never lost power");
+    }
+
+    private bool Move()
+    {
+        Machine next = world.Members.Where(each => each != worked && !each.IsArbiter).MaxBy(each => each == fault.Target)!;
+        return terminal.Move(next) && Claim(next, next.Units is { Supervisor.RunsService: true }, "the service has not moved");
+    }
+
+    /// <summary>As <c>ShutdownCommand</c>.</summary>
+    private bool ShutDown()
+    {
+        if (!terminal.Ask(() => new Command { ClusterShutdown = new() { Who = Terminal.Who } }))
+        {
+            return false;
+        }
+
+        (Daemon asked, long began) = (terminal.Asked!, world.Now);
+        List<NodeRecord> remaining = [.. asked.Core.State.Nodes.Where(node => node.State == NodeLifeState.Up)];
+        if (cell is { Work: Work.Shutdown, Phase: Phase.Middle })
+        {
+            terminal.Until(() => remaining.Exists(HasGone));
+            fault.Strike();
+        }
+
+        bool hasEnded = terminal.Until(() =>
+        {
+            remaining.RemoveAll(HasGone);
+            return remaining.Count == 0 || !asked.Alive || world.Mutant.Shell == ShellMistake.AnswerEarly;
+        });
+        _shutdownBeganAt = hasEnded && asked.Alive ? began : null;
+        return FalseAnswer is not null || _shutdownBeganAt is not null;
+
+        static bool HasGone(NodeRecord node) => node.State is NodeLifeState.Left or NodeLifeState.Fenced;
+    }
+
+    private bool PowerAllOff()
+    {
+        bool hasStopped = ShutDown() && terminal.Until(() => world.Members.All(each => each.Units!.HasStopped));
+        Array.ForEach([.. world.Members], machine => machine.PowerOff("it has shut down"));
+        return hasStopped;
+    }
+
+    private bool ColdStart()
+    {
+        foreach (Machine machine in world.Members)
+        {
+            world.After(_random.LogMs(1, 4_000), () => machine.PowerOn("as planned"));
+        }
+
+        terminal.Until(() => fault.Target.Daemon is not null, 6);
+        return At(Phase.Middle)
+            && terminal.Until(() => world.Members.All(each => each.LockNode?.Server is not null || each.IsArbiter), 15);
+    }
+}
