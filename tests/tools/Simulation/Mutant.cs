@@ -17,7 +17,7 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     public static readonly Mutant None = new("none", "", "");
 
     /// <summary>The kind of world that shows it soonest; null for any.</summary>
-    public bool? InConsensus => NeedsTolerance ? false
+    public bool? InConsensus => Cell is not null ? null : NeedsTolerance ? false
         : Membership != MembershipMutations.None || Restart != RestartMutations.None || Kernel != KernelMutations.None || Petting != PettingMutations.None || TrustsAddresses || TrustsSharedIdentities ? false : Raft != RaftMutations.None || FencerLies ? true : null;
 
     /// <summary>What it may break, one by one.</summary>

@@ -23,6 +23,8 @@ internal sealed partial class Machine
     /// <summary>The operator keeps its lock server stopped.</summary>
     public bool IsLockdDisabled { get; set; }
 
+    public bool HasRunHolder => _processIds > FirstProcessId;
+
     /// <summary>A fence device has taken its power while it had some.</summary>
     public bool WasSwitchedOff { get; private set; }
 }

@@ -15,9 +15,11 @@ namespace Cluster.Simulation.Machines;
 /// </summary>
 internal sealed partial class Machine : Host
 {
+    private const int FirstProcessId = 100;
+
     private readonly World _world;
     private readonly List<ToyLockHolder> _processes = [];
-    private int _processIds = 100;
+    private int _processIds = FirstProcessId;
     private readonly bool[] _cut = new bool[2];
     private bool _stopping;
     private bool _isInFirmware;

@@ -8,7 +8,7 @@ using Cluster.Tests.Support.Matrix;
 
 namespace Cluster.Simulation.Matrix;
 
-/// <summary>Runs one cell: a healthy cluster, the work with its fault, and then the oracle. All other checkers watch too.</summary>
+/// <summary>Runs one cell: a healthy cluster, the work with its fault, and then the oracle.</summary>
 internal sealed class CellRun
 {
     /// <summary>While anything is amiss, a good result counts only after this time, which outlasts a fence race.</summary>
@@ -68,7 +68,7 @@ internal sealed class CellRun
             machine.PowerOn("the first time");
         }
 
-        Require(_terminal.Until(() => _world.Members.All(each => each.Daemon?.Core.State.FeatureLevel == level)), "the nodes join");
+        Require(_terminal.Until(() => _world.Members.All(each => each.Daemon?.Core.State.FeatureLevel == level)), "all join");
         Require(_world.Members.All(each => _terminal.DefineDevice(each, address: "first")), "the devices are defined");
         if (_cell.Shape == Shape.TwoAndArbiter)
         {
@@ -92,7 +92,8 @@ internal sealed class CellRun
             "the service starts");
         Require(_terminal.Until(() => _users.HoldOwnLocks), "locks are granted");
         bool isHealthy = _terminal.Until(() => NodeStatus.Of(_world, worked)!.Healthy);
-        Require(isHealthy, $"it is healthy: {string.Join("; ", NodeStatus.Of(_world, worked)!.Attention.Select(each => each.Problem))}");
+        IEnumerable<string> problems = isHealthy ? [] : NodeStatus.Of(_world, worked)!.Attention.Select(each => each.Problem);
+        Require(isHealthy, $"it is healthy: {string.Join("; ", problems)}");
     }
 
     private void Require(bool isSo, string what)

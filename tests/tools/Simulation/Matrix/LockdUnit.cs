@@ -1,4 +1,6 @@
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Runtime;
 using Cluster.Simulation.Holders;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -14,7 +16,17 @@ internal sealed class LockdUnit(World world, Machine machine)
     private static readonly long s_restart = SimTime.Seconds(2);
 
     private long _startAt;
+    private long _seenAt = world.Now;
+    private long? _cutSince;
     private double _hung;
+    private string? _objection;
+
+    /// <summary>What the daemon's shell has found out about it.</summary>
+    public NodeCondition Condition => new()
+    {
+        HasLostLockd = machine.HasRunHolder && world.Now - _seenAt > SimTime.Seconds(10),
+        RefusedLockManagers = _objection is null ? [] : [(Group, _objection)],
+    };
 
     public ToyLockHolder? Process => machine.Holders is [var process] ? process : null;
 
@@ -34,7 +46,7 @@ internal sealed class LockdUnit(World world, Machine machine)
 
         if (Process is { } process)
         {
-            _startAt = world.Now + s_restart;
+            (_seenAt, _startAt, _objection) = (world.Now, world.Now + s_restart, null);
             _hung = !process.Hangs ? 0 : _hung + (machine.Clock.Now < daemon?.Core.LeaseDeadline ? Units.TickSeconds : 0);
             if (_hung > HangSeconds)
             {
@@ -72,23 +84,34 @@ internal sealed class LockdUnit(World world, Machine machine)
         return Process is null;
     }
 
-    public void EndClients(bool evenPaused) =>
-        machine.LockNode!.Clients.FindAll(client => evenPaused || !client.IsPaused).ForEach(client => client.Exit("it is stopped"));
+    public void EndClients(bool evenPaused) => machine.LockNode!.Clients
+        .FindAll(client => evenPaused || !client.IsPaused).ForEach(client => client.Exit("it is stopped"));
 
-    /// <summary>As <c>JoinAdmission</c>: each member that answers tries the joiner's port.</summary>
+    /// <summary>As <c>JoinAdmission</c>: each member that answers tries the joiner's port, and the joiner tries theirs.</summary>
     private bool IsAdmitted(Daemon daemon)
     {
-        foreach (GroupMemberRecord record in daemon.Core.State.FindGroup(Group)?.Members ?? [])
+        GroupMember[] asked = [.. daemon.Core.State.FindGroup(Group)?.Members.Select(each => each.Member).Where(Answers) ?? []];
+        _objection = asked.Where(each => !world.LockLinks.Carries(MachineOf(each), machine))
+            .Select(each => $"{each.NodeName} can't reach it").FirstOrDefault();
+        GroupMember[] cutOff = [.. asked.Where(each => !world.LockLinks.Carries(machine, MachineOf(each)))];
+        _cutSince = cutOff.Length == 0 ? null : _cutSince ?? world.Now;
+        MembershipTiming timing = daemon.Core.Settings.Timing;
+        if (_objection is null && world.Now > _cutSince + SimTime.Of(timing.Tolerance + timing.LeaseBound))
         {
-            Machine peer = world.MachineOf(record.Member.Node.Value);
-            if (peer is { Daemon.Paused: false, Units.Lockd.Process.Hangs: false } && !world.LockLinks.Carries(peer, machine)
-                && !world.Network.IsCut(peer.Number, machine.Number) && !world.Network.IsCut(machine.Number, peer.Number))
+            _cutSince = null;
+            foreach (GroupMember member in cutOff)
             {
-                world.Trace.Line(machine.Number, $"{peer.Name} objects to its lock server");
-                return false;
+                CutReport report = new() { From = machine.Id.Value, To = member.Node.Value, Endpoint = member.Endpoint };
+                daemon.Submit(new Command { CutReport = report }, static _ => { });
             }
         }
 
-        return true;
+        return _objection is null && _cutSince is null;
     }
+
+    private bool Answers(GroupMember member) =>
+        MachineOf(member) is { Daemon.Paused: false, Units.Lockd.Process.Hangs: false } peer
+        && !world.Network.IsCut(peer.Number, machine.Number) && !world.Network.IsCut(machine.Number, peer.Number);
+
+    private Machine MachineOf(GroupMember member) => world.MachineOf(member.Node.Value);
 }

@@ -29,12 +29,14 @@ internal static class NodeStatus
             Peers = node.State.Nodes.ToDictionary(peer => peer.Id.Value, peer => LinkTo(peer, daemon)),
             Votes = node.State.Voters.ToDictionary(voter => voter.Value, node.State.VotesOf),
             Quorum = node.IsQuorate(now) ? null : QuorumFacts.Of(node, "data", now),
-            Condition = new NodeCondition(),
+            FlappingLinks = node.FlappingLinks(now),
+            Condition = machine.Units!.Lockd.Condition,
         });
         return world.Mutant.Shell switch
         {
             ShellMistake.SayHealthy => status with { Healthy = true },
-            ShellMistake.GiveNoRemedy => status with { Attention = [.. status.Attention.Select(each => each with { Remedy = "" })] },
+            ShellMistake.GiveNoRemedy =>
+                status with { Attention = [.. status.Attention.Select(each => each with { Remedy = "" })] },
             _ => status,
         };
     }

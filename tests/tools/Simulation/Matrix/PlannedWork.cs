@@ -10,6 +10,8 @@ namespace Cluster.Simulation.Matrix;
 /// <summary>The operator follows the manual, and gives up at the first step that keeps failing.</summary>
 internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Machine worked, CellFault fault)
 {
+    private const string Who = Terminal.Who;
+
     // Longer than the tolerance.
     private const double FirmwareSeconds = 10;
 
@@ -58,9 +60,9 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
     {
         Work.None => true,
         Work.Drain => Drain(),
-        Work.Maintenance => Configure(new() { Maintenance = true }),
-        Work.DrainedMaintenance => Drain() && At(Phase.Middle) && Configure(new() { Maintenance = true }),
-        Work.SilentMaintenance => Configure(new() { Maintenance = true }) && At(Phase.Middle) && Silence(),
+        Work.Maintenance => Maintain(),
+        Work.DrainedMaintenance => Drain() && At(Phase.Middle) && Maintain(),
+        Work.SilentMaintenance => Maintain() && At(Phase.Middle) && Silence(),
         Work.Reboot => Reboot(),
         Work.DrainedReboot => Drain() && Reboot() && Resume(),
         Work.Restart => Restart(),
@@ -115,7 +117,7 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
 
     private bool Configure(NodeConfigure change)
     {
-        (change.Node, change.Who) = (worked.Id.Value, Terminal.Who);
+        (change.Node, change.Who) = (worked.Id.Value, Who);
         return terminal.Ask(() => new Command { NodeConfigure = change });
     }
 
@@ -123,9 +125,17 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
     {
         WantsDrain = true;
         return Configure(new() { Draining = true })
-            && terminal.Until(() => terminal.State.Groups.All(group =>
-                group.Members.All(each => each.Member.Node != worked.Id) && group.Departed.All(each => each.Member.Node != worked.Id)))
+            && terminal.Until(() => terminal.State.Groups.All(group => group.Members.All(each => each.Member.Node != worked.Id)
+                && group.Departed.All(each => each.Member.Node != worked.Id)))
             && Claim(worked, worked.Units is not { Supervisor.RunsService: true }, "the drained node runs the service");
+    }
+
+    // The first moments of a maintenance belong to the phase Start.
+    private bool Maintain()
+    {
+        bool isAccepted = Configure(new() { Maintenance = true });
+        terminal.Wait(3);
+        return isAccepted;
     }
 
     private bool Resume()
@@ -213,7 +223,7 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
         return worked.IsLockdDisabled && terminal.Until(() => worked.Units?.Lockd.Process is null);
     }
 
-    private bool Remove() => terminal.Ask(() => new Command { NodeRemove = new() { Node = worked.Id.Value, Who = Terminal.Who } })
+    private bool Remove() => terminal.Ask(() => new Command { NodeRemove = new() { Node = worked.Id.Value, Who = Who } })
         && terminal.Until(() => !terminal.State.Configuration.IsVoter(worked.Id));
 
     private bool SetVotes(uint votes) =>
@@ -229,13 +239,13 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
         };
         return terminal.Ask(() => new Command
         {
-            SettingsChange = new() { BasedOn = terminal.State.Settings.Version, Settings = next.ToSettings(), Who = Terminal.Who },
+            SettingsChange = new() { BasedOn = terminal.State.Settings.Version, Settings = next.ToSettings(), Who = Who },
         });
     }
 
     private bool Drill()
     {
-        DrillOpen open = new() { Node = worked.Id.Value, Who = Terminal.Who, IdempotencyKey = "drill", Reason = "practice" };
+        DrillOpen open = new() { Node = worked.Id.Value, Who = Who, IdempotencyKey = "drill", Reason = "practice" };
         open.DrainTimeoutMs = open.BootTimeoutMs = 30_000;
         return terminal.Ask(() => new Command { DrillOpen = open })
             && terminal.Until(() => worked.WasSwitchedOff || terminal.State.Drills.Running is null)
@@ -254,7 +264,7 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
     /// <summary>As <c>ShutdownCommand</c>.</summary>
     private bool ShutDown()
     {
-        if (!terminal.Ask(() => new Command { ClusterShutdown = new() { Who = Terminal.Who } }))
+        if (!terminal.Ask(() => new Command { ClusterShutdown = new() { Who = Who } }))
         {
             return false;
         }
@@ -269,7 +279,8 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
 
         bool hasEnded = terminal.Until(() =>
         {
-            remaining.RemoveAll(HasGone);
+            remaining = [.. asked.Core.State.Nodes.Where(node =>
+                node.State == NodeLifeState.Up || (!HasGone(node) && remaining.Contains(node)))];
             return remaining.Count == 0 || !asked.Alive || world.Mutant.Shell == ShellMistake.AnswerEarly;
         });
         _shutdownBeganAt = hasEnded && asked.Alive ? began : null;

@@ -42,7 +42,8 @@ internal sealed class SupervisorPresence(Machine machine)
         }
         else if (core is not null && group!.Phase == GroupPhase.Starting && member.Acknowledged != group.Generation)
         {
-            Ask(daemon, new() { GroupAck = new() { Group = Group, Generation = group.Generation.Value, Member = member.Member.Id.Value } });
+            GroupAck ack = new() { Group = Group, Generation = group.Generation.Value, Member = member.Member.Id.Value };
+            Ask(daemon, new Command { GroupAck = ack });
         }
 
         if (isDue && member?.ProcessId == processId)

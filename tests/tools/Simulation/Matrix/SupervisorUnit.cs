@@ -6,7 +6,7 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Matrix;
 
-/// <summary>The real <see cref="Supervisor"/>, driven as its loop drives it. The resource outlives it, but not the boot.</summary>
+/// <summary>The real <see cref="Supervisor"/>, with a model of its loop. The resource outlives it, but not the boot.</summary>
 internal sealed class SupervisorUnit(World world, Machine machine)
 {
     private const double ReleaseSeconds = 10;
@@ -79,7 +79,8 @@ internal sealed class SupervisorUnit(World world, Machine machine)
         effects.Notes.ForEach(note => world.Trace.Line(machine.Number, $"supervisor: {note}"));
         effects.Orders.ForEach(order => Act(core, order));
         effects.Reports.ForEach(report => Send(core, daemon, report.Service, report.Request));
-        if (_leaving is not null && (core.IsEmpty || (_leaving = core.IsBusy ? 0 : _leaving + Units.TickSeconds) > ReleaseSeconds))
+        _leaving = _leaving is not null && core.IsBusy ? 0 : _leaving + Units.TickSeconds;
+        if (_leaving is not null && (core.IsEmpty || _leaving > ReleaseSeconds))
         {
             Exit("it is stopped");
         }
@@ -128,7 +129,8 @@ internal sealed class SupervisorUnit(World world, Machine machine)
     {
         bool isAnswered = false;
         daemon?.Submit(
-            ServiceCommands.Report(service, machine.Id.Value, request), outcome => Answer(outcome.Accepted ? ListOf(daemon) : null));
+            ServiceCommands.Report(service, machine.Id.Value, request),
+            outcome => Answer(outcome.Accepted ? ListOf(daemon) : null));
         world.After(SimTime.Seconds(daemon is null ? 0 : 5), () => Answer(null));
 
         void Answer(ServiceList? after)

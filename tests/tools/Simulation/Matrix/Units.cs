@@ -15,6 +15,7 @@ internal sealed class Units
     private readonly World _world;
     private readonly Machine _machine;
     private IEnumerator<(double Seconds, Func<bool> IsOver)>? _stop;
+    private long _diskTestAt;
     private double _waited;
     private double _daemonHung;
 
@@ -69,6 +70,7 @@ internal sealed class Units
         }
 
         Daemon? daemon = _machine.Daemon is { Paused: false } running ? running : null;
+        TestDisk(daemon);
         if (daemon is { Core.IsShuttingDown: true })
         {
             Stop();
@@ -85,6 +87,18 @@ internal sealed class Units
         while (_stop is not null && !HasStopped && (_waited > _stop.Current.Seconds || _stop.Current.IsOver()))
         {
             (_waited, HasStopped) = (0, !_stop.MoveNext());
+        }
+    }
+
+    /// <summary>As <c>IdleDisk</c>.</summary>
+    private void TestDisk(Daemon? daemon)
+    {
+        if (daemon is not null && _world.Now >= _diskTestAt)
+        {
+            long span = Math.Max(SimTime.Ms(1), _machine.Disk.HangsUntil - _world.Now);
+            _diskTestAt = _world.Now + span + SimTime.Seconds(5);
+            daemon.Input(now => daemon.Core.DiskTested(isDone: false, now));
+            _world.After(span, () => daemon.Input(now => daemon.Core.DiskTested(isDone: true, now)));
         }
     }
 

@@ -5,7 +5,7 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Matrix;
 
-/// <summary>The programs that take locks. On each node one holds a lock from before the work, and others try names now and then.</summary>
+/// <summary>On each node one program holds a lock from before the work, and others try names now and then.</summary>
 internal sealed class Users(World world, Terminal terminal)
 {
     private const int NamesInRound = 24;

@@ -31,6 +31,7 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
     private bool HasWork => Work switch
     {
         Work.Votes => Shape is Shape.Three or Shape.Five,
+        Work.Drill => Shape != Shape.Two,
         Work.RemoveNode => Shape != Shape.TwoAndArbiter,
         _ => true,
     };
@@ -78,7 +79,8 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
     };
 
     private bool OutlastsBoot => Fault is FaultKind.None or FaultKind.Blackout or (>= FaultKind.Cut and <= FaultKind.HungDisk)
-        || (IsPermanent && Fault is FaultKind.PowerLoss or FaultKind.DaemonDeath or FaultKind.LockdDeath or FaultKind.SupervisorDeath);
+        || (IsPermanent
+            && Fault is FaultKind.PowerLoss or FaultKind.DaemonDeath or FaultKind.LockdDeath or FaultKind.SupervisorDeath);
 
     /// <summary>A value as names and reports spell it.</summary>
     public static string Word(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");

@@ -9,7 +9,8 @@ public sealed record Judgement(IReadOnlyList<(Breach Kind, string Text)> Breache
     public bool Passes => Breaches.Count == 0;
 
     /// <summary>Something is wrong that waiting can't repair.</summary>
-    public bool IsFinal => Breaches.Any(breach => breach.Kind is Breach.WrongPowerOff or Breach.FalseAnswer or Breach.ServiceTwice);
+    public bool IsFinal =>
+        Breaches.Any(breach => breach.Kind is Breach.WrongPowerOff or Breach.FalseAnswer or Breach.ServiceTwice);
 
     /// <inheritdoc/>
     public override string ToString() =>

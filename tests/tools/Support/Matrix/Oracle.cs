@@ -1,6 +1,6 @@
 namespace Cluster.Tests.Support.Matrix;
 
-/// <summary>L7 from the user's side. Excuses follow from what was done to the machines, never from what the product says.</summary>
+/// <summary>L7 from the user's side. Excuses follow from what was done to the machines, not from the status.</summary>
 public static class Oracle
 {
     /// <summary>How soon after the work and the fault everything must work again, with the default timing.</summary>
@@ -34,12 +34,15 @@ public static class Oracle
 
         Excuse? outage = Outage(all, seen.IsTwoNode);
         Excuse? wait = all.Select(Wait).FirstOrDefault(excuse => excuse is not null);
+        bool isTied = seen.IsTwoNode
+            && all.Any(each => each is { Fault: FaultKind.BlockedLockPort, FaultLasts: true, TakesLocks: true });
+        Excuse? tie = isTied ? Excuse.TwoNodeRace : null;
         MachineObservation[] workers = [.. all.Where(each => each.IsOnDuty && each.IsSound)];
         bool hasLockers = workers.Any(each => !each.IsLockdStopped);
         bool isServed = all.Any(each => each.RunsService);
         foreach (MachineObservation machine in workers.Where(each => !each.IsLockdStopped))
         {
-            Note(!machine.TakesLocks, Breach.LocksBlocked, $"{machine.Name} can't take unused names", outage);
+            Note(!machine.TakesLocks, Breach.LocksBlocked, $"{machine.Name} can't take unused names", outage ?? tie);
         }
 
         foreach (MachineObservation machine in all.Where(each => each.IsOwnLockStuck))
@@ -50,8 +53,8 @@ public static class Oracle
         Note(!isServed, Breach.ServiceDown, "the service runs nowhere", outage ?? (workers.Length == 0 ? Excuse.NoPlace : wait));
 
         MachineObservation[] asked = [.. all.Where(each => !each.IsAbsent && each.SaysHealthy is not null)];
-        bool works = isServed
-            && all.All(each => !(each.IsOwnLockStuck && hasLockers) && (each.TakesLocks || !each.IsOnDuty || each.IsLockdStopped));
+        bool works = isServed && !(hasLockers && all.Any(each => each.IsOwnLockStuck))
+            && all.All(each => each.TakesLocks || !each.IsOnDuty || each.IsLockdStopped);
         if (asked.Length > 0)
         {
             Note(!works && asked.All(each => each.SaysHealthy == true), Breach.FalselyHealthy, "all nodes say healthy");
@@ -85,10 +88,14 @@ public static class Oracle
     private static Excuse? Outage(IReadOnlyList<MachineObservation> all, bool isTwoNode)
     {
         MachineObservation[] voters = [.. all.Where(each => !each.HasNoVote)];
-        MachineObservation[] present = [.. voters.Where(each => !each.IsAbsent)];
-        return isTwoNode && present is [{ HasBootedSinceFault: false }] ? all.Select(Wait).FirstOrDefault(rule => rule is not null)
-            : 2 * present.Sum(each => each.Votes) <= voters.Sum(each => each.Votes) ? Excuse.NoMajority
-            : null;
+        MachineObservation[] present = [.. voters.Where(each => !each.IsAbsent && (each.IsOn || !each.IsFenceRequested))];
+        if (isTwoNode && present is [{ HasBootedSinceFault: false } survivor])
+        {
+            return survivor.IsInMaintenance ? Excuse.InMaintenance
+                : all.Select(Wait).FirstOrDefault(rule => rule == Excuse.NoEvidence);
+        }
+
+        return 2 * present.Sum(each => each.Votes) <= voters.Sum(each => each.Votes) ? Excuse.NoMajority : null;
     }
 
     /// <summary>Why what a machine held may stay blocked.</summary>

@@ -1,0 +1,54 @@
+using Cluster.Simulation.Cli;
+using Cluster.Simulation.Matrix;
+using Cluster.Tests.Support.Matrix;
+
+namespace Cluster.Simulation.Tests;
+
+/// <summary>Samples of the matrix of planned work and faults, and its command line.</summary>
+[Tier(Tier.Default)]
+[CpuBound]
+public sealed class MatrixTests
+{
+    [Theory]
+    [InlineData("three/drained-reboot/hang/leader/middle/permanent")]
+    [InlineData("two/drained-maintenance/cut/worked/end/permanent")]
+    [InlineData("three/shutdown/power-loss/bystander/start/passing")]
+    [InlineData("five/silent-maintenance/hang/bystander/end/permanent")]
+    [InlineData("three/lockd-stop/client-pause/worked/before/permanent")]
+    [InlineData("three/reboot/blocked-lock-port/worked/middle/permanent")]
+    public void Mechanisms_that_are_right_alone_are_right_together(string cell) => AssertClean("--cells", cell);
+
+    [Fact]
+    public void A_sample_is_clean() => Assert.StartsWith("16 of ", AssertClean("--sample", "16"), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_replay_with_a_trace_takes_the_same_steps()
+    {
+        Cell cell = Assert.Single(Cell.Matching("three/reboot/hang/leader/middle/permanent"));
+
+        SeedResult replay = CellRun.Run(cell, seed: 7, Mutant.None, lines: 100_000).Run;
+
+        Assert.Equal(CellRun.Run(cell, seed: 7, Mutant.None).Run.Hash, replay.Hash);
+        Assert.Contains(replay.Lines, line => line.Contains("fault: hang", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Each_work_meets_each_fault() => Assert.Equal(
+        (Enum.GetValues<Work>().Length * Enum.GetValues<FaultKind>().Length) - 1, // No client runs before a cold start.
+        Cell.All.Select(cell => (cell.Work, cell.Fault)).Distinct().Count());
+
+    [Theory]
+    [InlineData("--matrix --cells four", "the parts are two,two-and-arbiter,three,five /")]
+    [InlineData("--sample 3", "add --matrix")]
+    [InlineData("--matrix --locks", "--locks can't be used with --matrix")]
+    public void A_wrong_command_line_says_what_to_do(string line, string advice) => Assert.Contains(
+        advice, Assert.Throws<FormatException>(() => Arguments.Parse(line.Split(' '))).Message, StringComparison.Ordinal);
+
+    internal static string AssertClean(params string[] options)
+    {
+        using StringWriter output = new();
+        int code = new MatrixRunner(Arguments.Parse(["--matrix", .. options]), output).Run();
+        Assert.True(code == 0, output.ToString());
+        return output.ToString();
+    }
+}

@@ -1,0 +1,86 @@
+using Cluster.Tests.Support.Matrix;
+
+namespace Cluster.Simulation.Tests;
+
+/// <summary>Each exception to L7 excuses what it names, and no more.</summary>
+public sealed class OracleTests
+{
+    private static readonly MachineObservation s_blocked = new("blocked") { SaysHealthy = false, ShowsWayOut = true };
+    private static readonly MachineObservation s_idle = s_blocked with { Name = "idle", TakesLocks = true };
+    private static readonly MachineObservation s_busy = s_idle with { Name = "busy", RunsService = true };
+    private static readonly MachineObservation s_hung = new("hung") { Fault = FaultKind.Hang, FaultLasts = true };
+
+    [Fact]
+    public void Only_a_minority_may_stall()
+    {
+        AssertExcused(Excuse.NoMajority, s_blocked, s_hung, new("stopped") { IsStopped = true });
+        AssertBreach(Breach.LocksBlocked, s_blocked, s_hung, s_blocked with { IsDrained = true });
+    }
+
+    [Fact]
+    public void One_of_two_goes_on_unless_it_has_booted_alone()
+    {
+        AssertExcused(Excuse.NoMajority, s_blocked with { HasBootedSinceFault = true }, s_hung);
+        AssertBreach(Breach.LocksBlocked, s_blocked, s_hung);
+    }
+
+    [Fact]
+    public void Maintenance_excuses_only_the_locks_of_that_node()
+    {
+        MachineObservation awaited = s_hung with { IsInMaintenance = true, IsOwnLockStuck = true };
+
+        AssertExcused(Excuse.InMaintenance, awaited, s_busy, s_idle);
+        AssertBreach(Breach.LocksBlocked, awaited, s_busy, s_blocked);
+        AssertBreach(Breach.LocksNotFreed, awaited, s_busy, s_idle, s_idle, s_hung with { IsOwnLockStuck = true });
+    }
+
+    [Fact]
+    public void Of_two_nodes_only_the_one_in_maintenance_may_wait_for_the_other()
+    {
+        AssertExcused(Excuse.InMaintenance, s_blocked with { IsInMaintenance = true }, s_hung);
+        AssertBreach(Breach.LocksBlocked, s_blocked, s_hung with { IsInMaintenance = true });
+    }
+
+    [Fact]
+    public void A_dead_device_excuses_only_a_machine_that_needs_a_fence()
+    {
+        MachineObservation stuck = s_idle with { Fault = FaultKind.DeadBmc, FaultLasts = true, IsOwnLockStuck = true };
+
+        AssertExcused(Excuse.NoEvidence, stuck with { IsStopped = true }, s_busy, s_idle);
+        AssertBreach(Breach.LocksNotFreed, stuck, s_busy, s_idle);
+    }
+
+    [Fact]
+    public void A_service_stops_only_without_a_place()
+    {
+        AssertExcused(Excuse.NoPlace, s_blocked with { IsDrained = true }, s_hung);
+        AssertBreach(Breach.ServiceDown, s_idle, s_hung);
+    }
+
+    [Fact]
+    public void A_sound_node_may_lose_a_race_only_to_its_one_working_peer()
+    {
+        MachineObservation winner = s_busy with { Fault = FaultKind.Cut, FaultLasts = true };
+        MachineObservation loser = s_blocked with { WasPoweredOff = true };
+
+        AssertExcused(Excuse.TwoNodeRace, winner, loser);
+        AssertExcused(Excuse.TwoNodeRace, winner with { Fault = FaultKind.BlockedLockPort }, s_blocked);
+        AssertBreach(Breach.WrongPowerOff, winner with { IsDrained = true }, loser);
+        AssertBreach(Breach.WrongPowerOff, winner, loser, s_idle);
+    }
+
+    [Fact]
+    public void Nothing_excuses_a_second_copy_or_a_bad_answer() => Assert.Equal(
+        [Breach.ServiceTwice, Breach.FalseAnswer, Breach.NoAnswer],
+        Oracle.Judge(new Observation([s_hung]) { IsShutDown = true, ServiceRanTwice = true, FalseAnswer = "a", Unanswered = "b" })
+            .Breaches.Select(breach => breach.Kind));
+
+    private static void AssertExcused(Excuse rule, params MachineObservation[] machines) =>
+        Assert.Equal($"excused: {Cell.Word(rule)}", Judge(machines).ToString());
+
+    private static void AssertBreach(Breach kind, params MachineObservation[] machines) =>
+        Assert.Contains(Judge(machines).Breaches, breach => breach.Kind == kind);
+
+    private static Judgement Judge(MachineObservation[] machines) =>
+        Oracle.Judge(new Observation(machines) { IsTwoNode = machines.Length == 2 });
+}
