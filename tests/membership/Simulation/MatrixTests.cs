@@ -19,7 +19,8 @@ public sealed class MatrixTests
     public void Mechanisms_that_are_right_alone_are_right_together(string cell) => AssertClean("--cells", cell);
 
     [Fact]
-    public void A_sample_is_clean() => Assert.StartsWith("16 of ", AssertClean("--sample", "16"), StringComparison.Ordinal);
+    public void A_sample_is_clean() =>
+        Assert.StartsWith("16 of ", AssertClean("--sample", "16", "--seed", "2"), StringComparison.Ordinal);
 
     [Fact]
     public void A_replay_with_a_trace_takes_the_same_steps()
