@@ -32,35 +32,24 @@ internal sealed class OwnSummary(IRecordMemory? file)
     /// <summary>What the file holds.</summary>
     public string Text => LockSummary.Encode(_used);
 
-    /// <summary>Whether a bitmap has the bit of a root. Null has all.</summary>
+    /// <summary>Whether a bitmap has both bits of a root. Null has all.</summary>
     public static bool Names(byte[]? bitmap, ResourceName root) =>
-        bitmap is null || (bitmap[BitOf(root) / 8] & MaskOf(BitOf(root))) != 0;
+        bitmap is null || (Has(bitmap, BitOf(root)) && Has(bitmap, SecondBitOf(root)));
 
     public bool Allows(ResourceName root) => Names(_allowed, root);
 
     /// <summary>Before a lock is requested or granted.</summary>
     public void Add(ResourceName root)
     {
-        int bit = BitOf(root);
-        if (_allowed is not null)
-        {
-            _recent[bit / 8] |= MaskOf(bit);
-        }
-
-        if (_counts[bit] < ushort.MaxValue && ++_counts[bit] == 1)
-        {
-            Flip(bit);
-        }
+        Raise(BitOf(root));
+        Raise(SecondBitOf(root));
     }
 
     /// <summary>After its user has given it up.</summary>
     public void Remove(ResourceName root)
     {
-        int bit = BitOf(root);
-        if (_counts[bit] < ushort.MaxValue && --_counts[bit] == 0)
-        {
-            Flip(bit);
-        }
+        Lower(BitOf(root));
+        Lower(SecondBitOf(root));
     }
 
     /// <summary>The member ends. Its users may go on using their locks, so the file stays as it is.</summary>
@@ -101,7 +90,32 @@ internal sealed class OwnSummary(IRecordMemory? file)
 
     private static int BitOf(ResourceName root) => (int)(root.Hash % Bits);
 
+    private static int SecondBitOf(ResourceName root) => (int)(root.Hash / Bits % Bits);
+
+    private static bool Has(byte[] bitmap, int bit) => (bitmap[bit / 8] & MaskOf(bit)) != 0;
+
     private static byte MaskOf(int bit) => (byte)(1 << (bit % 8));
+
+    private void Raise(int bit)
+    {
+        if (_allowed is not null)
+        {
+            _recent[bit / 8] |= MaskOf(bit);
+        }
+
+        if (_counts[bit] < ushort.MaxValue && ++_counts[bit] == 1)
+        {
+            Flip(bit);
+        }
+    }
+
+    private void Lower(int bit)
+    {
+        if (_counts[bit] < ushort.MaxValue && --_counts[bit] == 0)
+        {
+            Flip(bit);
+        }
+    }
 
     private void Flip(int bit)
     {

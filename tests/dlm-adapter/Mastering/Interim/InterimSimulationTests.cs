@@ -57,6 +57,18 @@ public sealed class InterimSimulationTests
             seed => InterimSimulation.Run(seed, Enum.Parse<InterimMutation>(mutation), hasSummaries: true).Violations),
         violation => violation.StartsWith(promise, StringComparison.Ordinal));
 
+    [Fact]
+    public void A_summary_of_500_names_blocks_few_others()
+    {
+        ResourceName[] names = [.. Enumerable.Range(0, 10_500).Select(each => ResourceName.Create($"job-{each}"))];
+        OwnSummary summary = new(file: null);
+        Array.ForEach(names[..500], summary.Add);
+        byte[]? bitmap = Membership.LockSummary.Decode(summary.Text);
+
+        Assert.All(names[..500], name => Assert.True(OwnSummary.Names(bitmap, name)));
+        Assert.InRange(names.Skip(500).Count(name => OwnSummary.Names(bitmap, name)), 0, 40);
+    }
+
     private static void RunSeeds(int seeds, bool hasPods = false, bool hasSummaries = false)
     {
         HashSet<string> seen = [];
