@@ -304,8 +304,11 @@ public sealed class Lockd : IAsyncDisposable
         host.Inspector.DescribeUsers = () => _open.Describe(host);
         host.Inspector.EndSessions = order => _open.End(host, order, _logger);
         Log.Serving(_logger, space, host.Id.Value, host.Endpoint, settings.ClientSocket);
-        HolderTickets holders =
-            new(membership, host.GroupMembership, _logger, host.Loss.Token) { Record = _grants!.Continue(host) };
+        HolderTickets holders = new(membership, host.GroupMembership, _logger, host.Loss.Token)
+        {
+            Record = _grants!.Continue(host),
+            Marks = new IdleMarks(settings.ClientSocket, space, host.Id, _logger),
+        };
         return new ServedSpace(host, holders)
         {
             Settings = rules,

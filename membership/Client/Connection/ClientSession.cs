@@ -97,7 +97,12 @@ internal sealed partial class ClientSession : IDisposable
     public void Post(ClientMessage message) => _send(MemberFrames.Encode(message));
 
     /// <summary>Does nothing with a daemon that would not answer.</summary>
-    public async Task ChangeHolderAsync(MemberId member, ChangeHolder.Types.Change change, HolderProcess holder, CancellationToken cancellation)
+    public async Task ChangeHolderAsync(
+        MemberId member,
+        ChangeHolder.Types.Change change,
+        HolderProcess holder,
+        CancellationToken cancellation,
+        Processes.IdleMark? mark = null)
     {
         if (!_tracksHolders)
         {
@@ -117,6 +122,9 @@ internal sealed partial class ClientSession : IDisposable
                     LingerMs = (uint)Math.Clamp(Math.Ceiling(holder.Linger.TotalMilliseconds), 0, uint.MaxValue),
                     HeirStart = holder.HeirStartTicks,
                     Origin = holder.Origin.Value,
+                    MarkFile = mark?.Path ?? "",
+                    MarkOffset = mark?.Offset ?? 0,
+                    MarkNonce = mark?.Nonce ?? 0,
                 },
             },
             cancellation).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
@@ -8,7 +9,8 @@ namespace Cluster.Client.Connection;
 /// <summary>
 /// One stay in one group. Its changes are made from the events by the connection's thread, under the session's lock.
 /// </summary>
-internal sealed class GroupStay(ClientSession session, string group, MemberId id, Incarnation incarnation) : IGroupMembership
+internal sealed class GroupStay(ClientSession session, string group, MemberId id, Incarnation incarnation)
+    : IGroupMembership, IIdleMarking
 {
     /// <summary>How long <see cref="DisposeAsync"/> waits for the farewell to be committed.</summary>
     private static readonly TimeSpan FarewellPatience = TimeSpan.FromSeconds(5);
@@ -70,6 +72,10 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     /// <inheritdoc/>
     public Task AddHolderAsync(HolderProcess holder, CancellationToken cancellation) =>
         TracksHolders ? session.ChangeHolderAsync(id, ChangeHolder.Types.Change.Add, holder, cancellation) : Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task MarkIdleAsync(HolderProcess holder, IdleMark mark, CancellationToken cancellation) =>
+        session.ChangeHolderAsync(id, ChangeHolder.Types.Change.MarkIdle, holder, cancellation, mark);
 
     /// <inheritdoc/>
     public Task EvictHolderAsync(HolderProcess holder, CancellationToken cancellation) =>

@@ -199,12 +199,18 @@ internal sealed class MemberRequests(
                 Each(process => host.Holders.TryRelease(member, process, user, origin)),
             Client.Protocol.ChangeHolder.Types.Change.Evict =>
                 Each(process => host.Holders.TryEvict(member, process, user, origin)),
+            Client.Protocol.ChangeHolder.Types.Change.MarkIdle => MarkIdle(),
             _ => "this daemon does not know that change of a holder; upgrade it",
         };
         return new RequestResult { Request = change.Request, Accepted = refusal is null, Detail = refusal ?? "" };
 
         // Only the one that was meant is among the member's holders. One that has ended is dropped without a request.
         string? Each(Predicate<ProcessIdentity> apply) => Array.TrueForAll(found, apply) ? null : foreign;
+
+        string? MarkIdle() => Rules() is not null && found is [var idle]
+            && host.Holders.TryMarkIdle(member, idle, new IdleMark(change.MarkFile, change.MarkOffset, change.MarkNonce))
+                ? null
+                : $"clusterd can't use that idle mark for {named}; release the process instead";
 
         string? ReleaseByHeir()
         {

@@ -11,10 +11,13 @@ namespace Cluster.Runtime.Processes;
 /// evicted, named
 /// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process
 /// loses no file, and whatever loses the page cache also ends the holders. A holder that lingers has <c>-LINGER</c> appended,
-/// and one with an heir <c>-LINGER-PID-START</c>. One with an origin ends in <c>+ORIGIN</c>.
+/// and one with an heir <c>-LINGER-PID-START</c>. One with an origin ends in <c>+ORIGIN</c>. A file of the same name in
+/// the subfolder <c>idle</c>, which releases before 0.9.0 ignore, names its <see cref="IdleMark"/>.
 /// </summary>
 internal sealed class HolderFiles(string dataDirectory, string bootId)
 {
+    private static readonly FileLimit s_marks = new("a file of idle marks", 1024 * 1024);
+
     private readonly string _root = Path.Combine(dataDirectory, "holders");
     private readonly string _boot = "boot-" + Uri.EscapeDataString(bootId);
 
@@ -54,7 +57,46 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
 
     public bool IsEvicted(Holder holder) => new FileInfo(PathOf(holder)) is { Exists: true, Length: > 0 };
 
-    public void Delete(Holder holder) => File.Delete(PathOf(holder));
+    public void Delete(Holder holder)
+    {
+        File.Delete(PathOf(holder));
+        if (File.Exists(MarkPathOf(holder)))
+        {
+            File.Delete(MarkPathOf(holder));
+        }
+    }
+
+    public bool TryWriteMark(Holder holder, IdleMark mark) => BestEffort.Read(() =>
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(MarkPathOf(holder))!);
+        File.WriteAllText(MarkPathOf(holder), $"{mark.Offset} {mark.Nonce} {mark.Path}");
+        return true;
+    });
+
+    /// <summary>Whether it has a mark that is set. What can't be read is not set.</summary>
+    public bool IsIdle(Holder holder) => File.Exists(MarkPathOf(holder))
+        && BestEffort.ReadText(MarkPathOf(holder))?.Split(' ', 3) is [string at, string number, string path]
+        && uint.TryParse(at, CultureInfo.InvariantCulture, out uint offset)
+        && ulong.TryParse(number, CultureInfo.InvariantCulture, out ulong nonce)
+        && IsSet(new IdleMark(path, offset, nonce));
+
+    public static bool IsSet(IdleMark mark)
+    {
+        try
+        {
+            using FileStream file = BoundedFile.Open(mark.Path, s_marks);
+            Span<byte> word = stackalloc byte[sizeof(ulong)];
+            return file.Length > mark.Offset
+                && RandomAccess.Read(file.SafeFileHandle, word, mark.Offset) == word.Length
+                && BitConverter.ToUInt64(word) == mark.Stamp;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
+        {
+            return false;
+        }
+    }
+
+    private string MarkPathOf(Holder holder) => Path.Combine(_root, _boot, "idle", Path.GetFileName(PathOf(holder)));
 
     private static Holder Parse(string path)
     {

@@ -108,6 +108,17 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         }
     }
 
+    /// <summary>Records where to look whether a holder holds nothing. False if that would not show it now.</summary>
+    public bool TryMarkIdle(MemberId member, ProcessIdentity process, IdleMark mark)
+    {
+        bool isSet = HolderFiles.IsSet(mark);
+        lock (_gate)
+        {
+            return isSet && Find(member, new(process))?.Holder is { Heir: null, Linger.Ticks: 0 } holder
+                && _files.TryWriteMark(holder, mark);
+        }
+    }
+
     /// <summary>Starts the timeouts again that ran when the former daemon ended.</summary>
     public void ResumeEvictions()
     {
@@ -216,6 +227,12 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     /// <param name="cancellation">Gives up.</param>
     public async Task WaitAsync(MemberId member, Func<int[], Task<bool>> remaining, CancellationToken cancellation)
     {
+        // The member clears a mark before it requests a lock, and grants nothing any more.
+        foreach (Holder idle in Of(member).Where(_files.IsIdle))
+        {
+            TryChange(member, idle.Key, user: 0, entry => Remove(entry.Holder));
+        }
+
         lock (_gate)
         {
             Array.ForEach(EntriesOf(member), Evict);

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Cluster.Client;
+using Cluster.Client.Processes;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Holder = Cluster.Client.HolderProcess;
@@ -27,6 +28,12 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
 
     /// <summary>False: the cluster is below feature level 12.</summary>
     public bool TracksOrigins { get; set; } = true;
+
+    /// <summary>False: it refuses idle marks, as release 0.8.0 does.</summary>
+    public bool TakesMarks { get; set; }
+
+    /// <summary>The mark that was named last.</summary>
+    public IdleMark? Mark { get; private set; }
 
     public HolderPolicy? Policy { get; private set; }
 
@@ -83,7 +90,7 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
         }
     }
 
-    private sealed class Member(HolderDaemon daemon, IGroupMembership inner) : IGroupMembership
+    private sealed class Member(HolderDaemon daemon, IGroupMembership inner) : IGroupMembership, IIdleMarking
     {
         private bool _isLeaving;
 
@@ -110,6 +117,12 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
             Processes.Add(process);
             return daemon.Registering.WaitAsync(cancellation);
         });
+
+        public Task MarkIdleAsync(Holder holder, IdleMark mark, CancellationToken cancellation)
+        {
+            daemon.Mark = mark;
+            return daemon.TakesMarks ? Task.CompletedTask : Task.FromException(new MembershipException("unknown change"));
+        }
 
         public Task EvictHolderAsync(Holder process, CancellationToken cancellation) => daemon.Locked(() =>
         {

@@ -8,6 +8,38 @@ namespace Cluster.Locks.UserSpace.Tests;
 /// <summary>The order of lockd's calls to the daemon about one process.</summary>
 public sealed class HolderTicketsTests
 {
+    [Fact]
+    public async Task A_process_is_marked_only_while_all_its_sessions_are_idle_and_registers_once()
+    {
+        using TemporaryFolder folder = new();
+        ScriptedCluster cluster = new();
+        await using HolderDaemon daemon = new(cluster.Connect(cluster.AddNode("n1"))) { TakesMarks = true };
+        IGroupMembership group = await daemon.JoinGroupAsync(new GroupJoinOptions("s", "127.0.0.1:1"), CancellationToken.None);
+        HolderTickets tickets = new(daemon, group, new CapturingLogger(), CancellationToken.None)
+        {
+            Marks = new IdleMarks(folder["lockd.sock"], "s", group.Id, new CapturingLogger()),
+        };
+        HolderTicket first = tickets.Take(new Holder(50, 1));
+
+        Assert.Equal((true, true), (tickets.TryKeepIdle(first), IsSet()));
+        HolderTicket second = tickets.Take(first.Process);
+        Assert.False(IsSet());
+        Assert.Equal((true, false), (tickets.TryKeepIdle(first), IsSet()));
+        Assert.Equal((true, true), (tickets.TryKeepIdle(second), IsSet()));
+        tickets.Wake(first);
+        Assert.False(IsSet());
+        tickets.Return(second);
+        Assert.False(IsSet());
+        tickets.Return(first);
+        Assert.Equal(("add release", false), (daemon.Calls, File.Exists(daemon.Mark!.Path)));
+
+        bool IsSet()
+        {
+            using BinaryReader file = new(BoundedFile.Open(daemon.Mark!.Path, new FileLimit("marks", 4096)));
+            return file.ReadUInt64() == daemon.Mark.Stamp;
+        }
+    }
+
     // The client library sends an unanswered release again on a new connection, where it would undo the registration.
     [Fact]
     public async Task A_process_is_registered_again_only_after_its_release_is_answered()

@@ -52,6 +52,38 @@ public sealed class HolderTests : IDisposable
         Assert.Empty(Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
     }
 
+    [Theory]
+    [InlineData("set")]
+    [InlineData("cleared")]
+    [InlineData("lost")]
+    public async Task The_group_waits_for_a_holder_unless_its_idle_mark_is_set(string state)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (Member other, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+        IdleMark mark = new(Path.Combine(cluster[2].Options.DataDirectory, "some marks"), 0, 7);
+        Task MarkAsync() => ((IIdleMarking)server.Stay).MarkIdleAsync(Holder, mark, CancellationToken.None);
+        await Assert.ThrowsAsync<MembershipException>(MarkAsync);
+        await File.WriteAllBytesAsync(mark.Path, BitConverter.GetBytes(mark.Stamp));
+        await MarkAsync();
+        await File.WriteAllBytesAsync(mark.Path, BitConverter.GetBytes(state == "cleared" ? 0 : mark.Stamp));
+        if (state == "lost")
+        {
+            File.Delete(mark.Path);
+        }
+
+        await server.Stay.LeaveAsync(CancellationToken.None);
+
+        if (state != "set")
+        {
+            Assert.Equal(GroupStallCause.Holder, (await Eventually.Gives(() => StallAtAsync(cluster[1]), "the wait")).Cause);
+            _process.Kill();
+        }
+
+        await other.ReadyWithAsync(1);
+        string folder = Path.Combine(cluster[2].Options.DataDirectory, "holders");
+        Assert.Empty(Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
+    }
+
     [Fact]
     public async Task A_holder_with_an_origin_is_released_by_itself()
     {

@@ -9,4 +9,7 @@ internal sealed class HolderTicket(HolderProcess process, Task<string?> registra
 
     /// <summary>Null once the daemon has registered the process; else why it has not. Never fails.</summary>
     public Task<string?> Registration { get; } = registration;
+
+    /// <summary>Its session holds nothing, and calls <see cref="HolderTickets.Wake"/> before it requests a lock.</summary>
+    public bool IsIdle { get; set; }
 }

@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Client.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -32,6 +33,9 @@ internal sealed class HolderTickets(
     /// <summary>Lists the registrations for the next lockd; null: none does.</summary>
     public SpaceRecord? Record { get; init; }
 
+    /// <summary>Null: an idle process is released.</summary>
+    public IdleMarks? Marks { get; init; }
+
     /// <summary>Registers the process, unless it is registered. Return the ticket only after its registration.</summary>
     /// <param name="process">The process.</param>
     /// <param name="isRecorded">All its locks are recorded, so the next lockd may release it when it has restored them.</param>
@@ -56,11 +60,48 @@ internal sealed class HolderTickets(
 
             if (entry.Tickets++ == 0 || entry.Registration is { IsCompleted: true, Result: not null })
             {
+                DropMark(entry);
                 entry.Registration = RegisterAsync(process, entry.Release);
                 entry.Release = NoProblem;
             }
 
+            UpdateMark(entry);
             return new HolderTicket(process, entry.Registration);
+        }
+    }
+
+    /// <summary>The ticket's session holds nothing and requests nothing. To be repeated while that lasts.</summary>
+    /// <returns>False: the daemon could not tell that after this member's end, so the ticket must be returned.</returns>
+    public bool TryKeepIdle(HolderTicket ticket)
+    {
+        lock (_gate)
+        {
+            if (Marks is null || group is not IIdleMarking daemon || ticket.Registration.Result is not null
+                || ticket.Process is not { HeirStartTicks: 0, Linger.Ticks: 0, Origin.Value: 0 }
+                || !_entries.TryGetValue(ticket.Process, out Entry? entry) || (entry.Mark ??= Marks.TryAdd()) is not { } mark)
+            {
+                return false;
+            }
+
+            SetIdle(entry, ticket, isIdle: true);
+            if (entry.Idle == entry.Tickets)
+            {
+                entry.Marking ??= MarkAsync(daemon, ticket.Process, mark);
+            }
+
+            return entry.Marking is not { IsCompleted: true, Result: false };
+        }
+    }
+
+    /// <summary>Before the ticket's session requests a lock: from now on the daemon would wait for its process (S3).</summary>
+    public void Wake(HolderTicket ticket)
+    {
+        if (ticket.IsIdle)
+        {
+            lock (_gate)
+            {
+                SetIdle(_entries[ticket.Process], ticket, isIdle: false);
+            }
         }
     }
 
@@ -86,7 +127,9 @@ internal sealed class HolderTickets(
                 return;
             }
 
-            if (--entry.Tickets == 0)
+            entry.Tickets--;
+            SetIdle(entry, ticket, isIdle: false);
+            if (entry.Tickets == 0)
             {
                 // Also after a failed registration: the daemon may have carried it out without answering in time.
                 entry.Release = ReleaseAsync(ticket.Process, entry);
@@ -132,6 +175,40 @@ internal sealed class HolderTickets(
         }
     }
 
+    private void SetIdle(Entry entry, HolderTicket ticket, bool isIdle)
+    {
+        entry.Idle += (isIdle ? 1 : 0) - (ticket.IsIdle ? 1 : 0);
+        ticket.IsIdle = isIdle;
+        UpdateMark(entry);
+    }
+
+    // It is also set without any ticket, in case the release never arrives.
+    private void UpdateMark(Entry entry)
+    {
+        if (entry.Mark is { } mark)
+        {
+            Marks!.Set(mark, entry.Idle == entry.Tickets);
+        }
+    }
+
+    private void DropMark(Entry entry)
+    {
+        if (entry.Mark is { } mark)
+        {
+            Marks!.Remove(mark);
+            (entry.Mark, entry.Marking) = (null, null);
+        }
+    }
+
+    private async Task<bool> MarkAsync(IIdleMarking daemon, HolderProcess process, IdleMark mark)
+    {
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(ended);
+        deadline.CancelAfter(DaemonTimeout);
+        Task call = daemon.MarkIdleAsync(process, mark, deadline.Token);
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return call.IsCompletedSuccessfully;
+    }
+
     private async Task<string?> RegisterAsync(HolderProcess process, Task release)
     {
         // A release without an answer is sent again on a new connection, where it would undo this registration.
@@ -157,6 +234,7 @@ internal sealed class HolderTickets(
             {
                 Record?.Erase(entry.Slot);
                 entry.Slot = 0;
+                DropMark(entry);
             }
         }
 
@@ -188,6 +266,14 @@ internal sealed class HolderTickets(
     private sealed class Entry
     {
         public int Tickets { get; set; }
+
+        /// <summary>How many of the tickets are idle.</summary>
+        public int Idle { get; set; }
+
+        public IdleMark? Mark { get; set; }
+
+        /// <summary>Whether the daemon has accepted the mark; null before it is asked.</summary>
+        public Task<bool>? Marking { get; set; }
 
         public int Slot { get; set; }
 

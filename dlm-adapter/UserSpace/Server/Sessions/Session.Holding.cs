@@ -16,15 +16,19 @@ internal sealed partial class Session
 
     public HolderTickets Holders => space.Holders;
 
-    /// <summary>Whether the session has requested locks recently, or holds some.</summary>
+    /// <summary>Whether the session has a share in a registration, idle or not.</summary>
     public bool HasTicket => _ticket is not null;
 
-    /// <summary>Returns the ticket if the session has no lock, and has ended or had none at the previous call either.</summary>
+    /// <summary>
+    /// If the session has no lock, and has ended or had none at the previous call either: returns the ticket, unless it can be
+    /// kept as idle.
+    /// </summary>
     public void ReturnTicketIfIdle()
     {
         lock (Space.Gate) // A goodbye that finds no ticket must find its release.
         {
-            if (_locks.IsEmpty && (_isEnded || !_wasUsed) && _ticket is { } idle)
+            if (_locks.IsEmpty && (_isEnded || !_wasUsed) && _ticket is { } idle
+                && (_isEnded || _isInDoubt || !Holders.TryKeepIdle(idle)))
             {
                 Holders.Return(idle);
                 _ticket = null;
@@ -104,6 +108,7 @@ internal sealed partial class Session
             }
 
             _wasUsed = true;
+            Holders.Wake(ticket);
             HandleTake(request);
             return true;
         }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// The periodic work for sessions that use locks. It releases idle processes, so that they do not hold up a recovery, and it
+/// The periodic work for sessions that use locks. It marks idle processes, so that they do not hold up a recovery, and it
 /// finds processes that have ended while a child keeps their connection open.
 /// </summary>
 internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<ServedSpace> spaces, ILogger logger)
