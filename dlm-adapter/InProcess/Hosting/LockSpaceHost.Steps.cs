@@ -58,6 +58,7 @@ internal sealed partial class LockSpaceHost
             {
                 CarryOut();
                 Inquiries.Deliver();
+                HastenTick(now);
             }
 
             if (Core.State == LockSpaceState.Ended && !IsEnded)
@@ -186,6 +187,21 @@ internal sealed partial class LockSpaceHost
     private async Task TickAsync(CancellationToken stop)
     {
         using PeriodicTimer timer = new(TickInterval);
+        try
+        {
+            await TickAsync(timer, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (Gate)
+            {
+                _slowed = null;
+            }
+        }
+    }
+
+    private async Task TickAsync(PeriodicTimer timer, CancellationToken stop)
+    {
         long reportedAt = Stopwatch.GetTimestamp();
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
         {
@@ -196,6 +212,7 @@ internal sealed partial class LockSpaceHost
                     return;
                 }
 
+                _slowed = null;
                 Step(this, static (host, now) =>
                 {
                     host.Observer?.OnTick(now);
@@ -206,6 +223,7 @@ internal sealed partial class LockSpaceHost
                     }
                 });
                 Port.Flush(now: false); // of messages whose connection ended before it was told that it had caught up
+                PaceTicks(timer);
             }
 
             if (Stopwatch.GetElapsedTime(reportedAt) >= GroupDuties.ReportInterval)
