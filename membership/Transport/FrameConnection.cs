@@ -15,12 +15,14 @@ public sealed class FrameConnection : IAsyncDisposable
     public const int HeaderBytes = 8;
 
     private const int KeptBytes = 1024 * 1024;
+    private const int SmallInputBytes = 2048;
+    private const int InputBytes = 64 * 1024;
 
     private readonly Stream _stream;
-    private readonly byte[] _input = new byte[64 * 1024];
+    private byte[] _input = [];
     private int _inputStart;
     private int _inputEnd;
-    private byte[] _output = new byte[4096];
+    private byte[] _output = [];
     private int _outputLength;
 
     /// <summary>Takes over a stream.</summary>
@@ -39,6 +41,9 @@ public sealed class FrameConnection : IAsyncDisposable
 
     /// <summary>A body that has arrived whole is not copied: it is good until the next one is read.</summary>
     public bool LendsFrames { get; set; }
+
+    /// <summary>The input buffer is small until a read fills it: for connections that are many and mostly quiet.</summary>
+    public bool StartsSmall { get; init; }
 
     /// <summary>Bytes waiting for <see cref="FlushAsync"/>.</summary>
     public int BufferedBytes => _outputLength;
@@ -192,6 +197,11 @@ public sealed class FrameConnection : IAsyncDisposable
 
     private Memory<byte> RoomForInput()
     {
+        if (_inputEnd == _input.Length)
+        {
+            Array.Resize(ref _input, StartsSmall && _input.Length == 0 ? SmallInputBytes : InputBytes);
+        }
+
         _input.AsSpan(_inputStart, _inputEnd - _inputStart).CopyTo(_input);
         _inputEnd -= _inputStart;
         _inputStart = 0;

@@ -27,7 +27,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
 
     public MessageConnection(Stream stream, MessageParser<TReceive> parser, QueueBudget? budget = null)
     {
-        _frames = new FrameConnection(stream, LockdProtocol.MaxMessageBytes) { LendsFrames = true };
+        _frames = new FrameConnection(stream, LockdProtocol.MaxMessageBytes) { LendsFrames = true, StartsSmall = true };
         _parser = parser;
         _budget = budget ?? new QueueBudget(QueueBudget.DefaultBytesEach);
         _polled = stream as LoopStream;
