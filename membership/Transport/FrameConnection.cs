@@ -22,6 +22,7 @@ public sealed class FrameConnection : IAsyncDisposable
     private byte[] _input = [];
     private int _inputStart;
     private int _inputEnd;
+    private bool _wasReadShort;
     private byte[] _output = [];
     private int _outputLength;
 
@@ -55,6 +56,12 @@ public sealed class FrameConnection : IAsyncDisposable
 
     /// <summary>True when a part of a frame, or more, has arrived and is unread.</summary>
     public bool HasInput => _inputEnd > _inputStart;
+
+    /// <summary>
+    /// True when all input is used, and the last read left room. SslStream returns every whole record that fits, so the next
+    /// frame has to come from the socket.
+    /// </summary>
+    internal bool IsDrained => _wasReadShort && !HasInput;
 
     /// <summary>Takes what has arrived on its own stream, without waiting. False: neither data nor the end has.</summary>
     /// <exception cref="IOException">The connection is gone.</exception>
@@ -212,6 +219,7 @@ public sealed class FrameConnection : IAsyncDisposable
     private bool Took(int read)
     {
         _inputEnd += read;
+        _wasReadShort = _inputEnd < _input.Length;
         return read > 0 || (_inputEnd == _inputStart ? false : throw new FrameException("the connection ended within the head of a frame"));
     }
 
@@ -244,6 +252,7 @@ public sealed class FrameConnection : IAsyncDisposable
         have = Math.Min(body.Length, _inputEnd - _inputStart);
         _input.AsSpan(_inputStart, have).CopyTo(body);
         _inputStart += have;
+        _wasReadShort &= have == length;
         return body;
     }
 }

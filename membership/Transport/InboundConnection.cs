@@ -90,7 +90,7 @@ internal sealed class InboundConnection(
                 _hasReader = _hasReader || (options.EvictsPendingHellos && listener.TryTakeReader());
                 link.Blocks = _hasReader;
                 link.Shared?.UsesPool = false;
-                reason = await ReceiveAsync(connection).ConfigureAwait(false);
+                reason = await ReceiveAsync(connection, link.Shared).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException)
@@ -182,7 +182,7 @@ internal sealed class InboundConnection(
         return connection;
     }
 
-    private async Task<string> ReceiveAsync(FrameConnection connection)
+    private async Task<string> ReceiveAsync(FrameConnection connection, Polling.LoopStream? shared)
     {
         if (_hasReader)
         {
@@ -193,6 +193,7 @@ internal sealed class InboundConnection(
         receiver.Connected(peer, _identity);
         try
         {
+            using CancellationTokenRegistration wake = shared?.WakeAt(_end.Token) ?? default;
             while (await connection.ReadAsync(_end.Token).ConfigureAwait(false) is { } body)
             {
                 _end.Token.ThrowIfCancellationRequested();
@@ -204,6 +205,13 @@ internal sealed class InboundConnection(
                 else if (work is not null)
                 {
                     ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+                }
+
+                // Waiting here, and not below TLS, saves each frame four suspended methods and a registration.
+                if (shared is { HasWaited: false } && connection.IsDrained)
+                {
+                    await shared.WhenReadableAsync().ConfigureAwait(false);
+                    shared.HasWaited = true;
                 }
             }
         }

@@ -50,9 +50,18 @@ public sealed class LoopStream : Stream
     /// <summary>While set, reads go on on the pool: a TLS handshake computes for too long to run on the loop.</summary>
     internal bool UsesPool { get; set; }
 
+    /// <summary>Set by a reader that has awaited <see cref="WhenReadableAsync"/>: the next read tries at once.</summary>
+    internal bool HasWaited { get; set; }
+
     /// <inheritdoc/>
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        ReceiveAsync(buffer, SocketFlags.None, cancellationToken);
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        bool hasWaited = HasWaited;
+        HasWaited = false;
+        return hasWaited && TryReceive(buffer.Span, SocketFlags.None) is { } read
+            ? new ValueTask<int>(read)
+            : ReceiveAsync(buffer, SocketFlags.None, cancellationToken);
+    }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     internal async ValueTask<int> ReceiveAsync(Memory<byte> buffer, SocketFlags flags, CancellationToken cancellationToken)
