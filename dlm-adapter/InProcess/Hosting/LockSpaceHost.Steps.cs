@@ -180,7 +180,7 @@ internal sealed partial class LockSpaceHost
 
         if (!_receiver.IsReceiving)
         {
-            Port.Flush(now: Users.Counters.Waiting <= FewWaiting);
+            Port.Flush(now: Users.Counters.Waiting <= FewWaiting, mayBeCarried: _isPlainUnlock);
         }
     }
 

@@ -5,6 +5,9 @@ namespace Cluster.Locks.Hosting;
 /// <content>The users' calls: each passes the gate on its way to <see cref="UserLocks"/>.</content>
 internal sealed partial class LockSpaceHost
 {
+    // The step under way releases a lone caller's lock at another master, and writes no value.
+    private bool _isPlainUnlock;
+
     /// <summary>This member's locks, waiting requests and orphans. Read without the gate, so it may lag.</summary>
     public int LockCount => Users.Count;
 
@@ -169,7 +172,10 @@ internal sealed partial class LockSpaceHost
         {
             if (held.Exists && !Users.Unrecorded.TryRelease(held))
             {
+                _isPlainUnlock = !_options.SharesLoop && !IsEnded && flags == LockFlags.None && held.Parent is null
+                    && Users.Counters.Waiting == 0 && Core.IsMasteredElsewhere(held.Resource);
                 Step((Users, held, flags, value), static (s, _) => s.Users.Release(s.held, s.flags, s.value));
+                _isPlainUnlock = false;
                 ReleaseIfEnded(held);
             }
         }

@@ -133,11 +133,15 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
 
     /// <summary>Sends what is queued; the network's readers leave that to the end of their loop's turn.</summary>
     /// <param name="now">On this thread as far as that needs no waiting; else by another, together with what comes until then.</param>
-    public void Flush(bool now)
+    /// <param name="mayBeCarried">
+    /// A caller on the loop leaves it to its next write, or to the end of its turn, which it loses if it takes long.
+    /// </param>
+    public void Flush(bool now, bool mayBeCarried = false)
     {
         foreach (SharedLink link in _unsent)
         {
-            if (network.Loop is { HasTurn: true } loop && (!now || loop.IsInReader || loop.QueuedWork > FewCallers))
+            if (network.Loop is { HasTurn: true } loop
+                && (!now || mayBeCarried || loop.IsInReader || loop.QueuedWork > FewCallers))
             {
                 link.FlushAfterTurn(loop);
             }
