@@ -31,7 +31,7 @@ public static class LockManager
             : settings.ListenAddress;
         NodeNetworks networks =
             new(() => membership.Current, settings.ListensAtNodeAddress ? ListenScope.Node : ListenScope.Given);
-        MemberNetwork network = MemberNetwork.Listen(listen, cluster.Self, settings.Logger, networks);
+        MemberNetwork network = MemberNetwork.Listen(listen, cluster.Self, settings.Logger, networks, defersAcks: true);
         try
         {
             return await JoinAsync(membership, settings, network, static () => BootTime.Now, cancellation).ConfigureAwait(false);

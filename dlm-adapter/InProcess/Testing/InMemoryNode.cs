@@ -45,7 +45,7 @@ public sealed class InMemoryNode
     {
         ArgumentNullException.ThrowIfNull(settings);
         MemberNetwork network = _cluster.UsesSockets
-            ? MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), Id, settings.Logger)
+            ? MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), Id, settings.Logger, defersAcks: true)
             : MemberNetwork.WithoutSockets(Id, settings.Logger);
         if (!_cluster.UsesSockets)
         {
