@@ -199,6 +199,9 @@ public sealed partial class LockdClient : ILockSpace
 
     internal void Send(ClientMessage message) => _connection.Send(message);
 
+    internal void SendRelease(ulong number, LockFlags flags, ValueContents value) =>
+        _connection.SendRelease(number, flags, value);
+
     /// <inheritdoc cref="ResumableConnection.IsAlive"/>
     internal bool IsConnected => _connection.IsAlive;
 

@@ -61,7 +61,7 @@ internal sealed partial class RemoteLock(
 
     protected override void SendRelease(LockFlags flags, ValueContents value)
     {
-        client.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = number, Flags = (uint)flags, Value = value.ToWire() } });
+        client.SendRelease(number, flags, value);
         client.Forget(number); // Second: it may say goodbye, after which lockd reads nothing.
     }
 }

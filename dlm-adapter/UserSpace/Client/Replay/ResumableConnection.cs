@@ -30,6 +30,7 @@ internal sealed class ResumableConnection
     private readonly Socket _firstSocket;
     private readonly LockdClientOptions _options;
     private readonly ReplayLedger? _ledger;
+    private readonly ClientMessage _release = new() { ReleaseLock = new ReleaseLock() };
     private volatile Connection _connection;
     private Welcome _welcome;
     private uint _windowMs;
@@ -92,6 +93,17 @@ internal sealed class ResumableConnection
 
             _ledger.Sent(message);
             _connection.TrySend(message);
+        }
+    }
+
+    /// <summary>Allocates a message only if it must wait for the next connection.</summary>
+    public void SendRelease(ulong number, LockFlags flags, ValueContents value)
+    {
+        lock (_gate)
+        {
+            ReleaseLock release = _release.ReleaseLock;
+            (release.Lock, release.Flags, release.Value) = (number, (uint)flags, value.ToWire());
+            Send(_outbox is null ? _release : _release.Clone());
         }
     }
 
