@@ -213,6 +213,9 @@ internal sealed class GrantRecord
         OrderLocks(session);
     }
 
+    /// <inheritdoc cref="RecordBlocks.Trim"/>
+    public void Trim() => _blocks.Trim();
+
     /// <summary>Stops writing. Only when the member grants nothing any more.</summary>
     public void Close() => _blocks.Close();
 

@@ -14,13 +14,24 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
     private const int FirstBytes = 4096;
     private const int MaxBytes = 1 << 30;
 
+    // The memory shrinks by sections. The first one stays, and takes the blocks that are left in the others.
+    private const int SectionBytes = 4 << 20;
+    private const int FewBlocks = 8192;
+
     // The words of the header, which takes the first unit. Another format needs another magic number.
     private const int MagicAt = 0;
     private const int EndAt = 8;
     private const int MemberAt = 16;
     private const ulong Magic = 0x3153_544E_4152_474C;
 
-    private readonly Stack<int>?[] _free = new Stack<int>?[Unit];
+    // By size: those in the first section, and then the others.
+    private readonly List<int>?[] _free = new List<int>?[2 * Unit];
+
+    // Where the sections after the first begin.
+    private readonly Stack<int> _sections = new();
+
+    // A block that has moved is still freed by its former slot, which is not given out until then.
+    private readonly Dictionary<int, int> _moved = [];
     private int _end;
 
     /// <summary>False once a block has found no room. Nothing is written from then on, and nothing will be read.</summary>
@@ -69,13 +80,14 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
 
             if (kind == RecordKind.Free)
             {
-                (_free[units] ??= new()).Push(at + units);
+                ListAsFree(at + units);
             }
             else
             {
                 found.Add((at + units, kind));
             }
 
+            NoteBlockAt(at);
             at += units * Unit;
         }
 
@@ -87,6 +99,8 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
     public void Clear()
     {
         Array.Clear(_free);
+        _sections.Clear();
+        _moved.Clear();
         (_end, Count) = (Unit, 0);
         IsWhole = memory.Bytes.Length >= Unit || memory.TryGrow(FirstBytes);
         if (IsWhole)
@@ -107,7 +121,12 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
     {
         int units = UnitsFor(length);
         Invariant.Check(units < Unit, "an entry of the record fits a block");
-        slot = !IsWhole ? 0 : _free[units] is { Count: > 0 } free ? free.Pop() : Append(units);
+        slot = !IsWhole ? 0 : TakeFree(units) ?? TakeFree(Unit + units) ?? Append(units);
+        while (_moved.ContainsKey(slot))
+        {
+            slot = Append(units);
+        }
+
         body = slot == 0 ? default : BodyOf(slot, length);
         return slot != 0;
     }
@@ -122,9 +141,39 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
     {
         if (slot != 0 && IsWhole)
         {
+            slot = _moved.Remove(slot, out int present) ? present : slot;
             Store(OffsetOf(slot), HeadOf(slot, RecordKind.Free, []));
-            (_free[slot % Unit] ??= new()).Push(slot);
+            ListAsFree(slot);
             Count--;
+        }
+    }
+
+    /// <summary>Gives the last section back if few blocks are in use. A kill meanwhile may leave one block twice.</summary>
+    public void Trim()
+    {
+        if (!IsWhole || Count > FewBlocks || !_sections.TryPeek(out int start))
+        {
+            return;
+        }
+
+        for (int at = start; at < _end;)
+        {
+            (RecordKind kind, int units) = ((RecordKind)(byte)WordAt(at), (byte)(WordAt(at) >> 8));
+            if (kind != RecordKind.Free && !TryMove(at + units, kind))
+            {
+                return;
+            }
+
+            at += units * Unit;
+        }
+
+        _end = _sections.Pop();
+        Store(EndAt, EndWord(_end));
+        memory.Shrink(_end);
+        for (int list = Unit; list < _free.Length; list++)
+        {
+            _free[list]?.RemoveAll(slot => slot > start);
+            _free[list] = _free[list] is { Count: > 0 } left ? left : null;
         }
     }
 
@@ -138,6 +187,45 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
     {
         uint shape = (uint)kind | (uint)((slot % Unit) << 8) | (uint)(body.Length << 16);
         return ((ulong)Crc32C.Of(body, shape) << 32) | shape;
+    }
+
+    private bool TryMove(int slot, RecordKind kind)
+    {
+        ReadOnlySpan<byte> body = Read(slot);
+        for (int units = slot % Unit; units < Unit; units++)
+        {
+            if (TakeFree(units) is { } target)
+            {
+                body.CopyTo(BodyOf(target, body.Length));
+                Store(OffsetOf(target), HeadOf(target, kind, body));
+                Store(OffsetOf(slot), HeadOf(slot, RecordKind.Free, []));
+                _moved.Add(slot, target);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void ListAsFree(int slot) => (_free[(slot < SectionBytes ? 0 : Unit) + (slot % Unit)] ??= []).Add(slot);
+
+    private int? TakeFree(int list)
+    {
+        if (_free[list] is not [.., int slot] free)
+        {
+            return null;
+        }
+
+        free.RemoveAt(free.Count - 1);
+        return slot;
+    }
+
+    private void NoteBlockAt(int offset)
+    {
+        if (offset / SectionBytes > _sections.Count)
+        {
+            _sections.Push(offset);
+        }
     }
 
     private int Append(int units)
@@ -156,6 +244,7 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
         }
 
         int slot = _end + units;
+        NoteBlockAt(_end);
         Store(_end, HeadOf(slot, RecordKind.Free, []));
         Store(EndAt, EndWord(end));
         _end = end;

@@ -50,6 +50,7 @@ internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<Se
         foreach (ServedSpace space in spaces)
         {
             space.Host.MayBeSetAside = allSurvive;
+            space.Record?.Change(static grants => grants.Trim());
             _ = space.Holders.RetryReleases();
         }
     }

@@ -1,4 +1,5 @@
 using System.IO.MemoryMappedFiles;
+using Cluster.Linux;
 using Cluster.Locks.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -7,6 +8,8 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>The mapped file of a <see cref="GrantRecord"/>, which one lockd has open at a time. It is never synced.</summary>
 internal sealed unsafe class GrantFile : IRecordMemory, IDisposable
 {
+    private static readonly byte[] Zeros = new byte[64 * 1024];
+
     private readonly FileStream _file;
     private readonly ILogger _logger;
     private MemoryMappedViewAccessor? _view;
@@ -46,7 +49,11 @@ internal sealed unsafe class GrantFile : IRecordMemory, IDisposable
         try
         {
             // Written in advance: a store to a page for which the file system has no room would kill the process.
-            RandomAccess.Write(_file.SafeFileHandle, new byte[length - _length], _length);
+            for (int at = _length; at < length; at += Zeros.Length)
+            {
+                RandomAccess.Write(_file.SafeFileHandle, Zeros.AsSpan(0, Math.Min(Zeros.Length, length - at)), at);
+            }
+
             Map(length);
             return true;
         }
@@ -55,6 +62,13 @@ internal sealed unsafe class GrantFile : IRecordMemory, IDisposable
             ReplayLog.GrantsNotRecorded(_logger, _file.Name, e.Message);
             return false;
         }
+    }
+
+    // The mapping stays: nothing touches it beyond the length, and unmapping takes time for every page.
+    public void Shrink(int length)
+    {
+        _length = length;
+        BestEffort.Change(() => _file.SetLength(length));
     }
 
     public void Dispose()
