@@ -1,6 +1,6 @@
 using Cluster.Locks.Hosting;
 
-namespace Cluster.Locks.Tests;
+namespace Cluster.Locks.Tests.Doubt;
 
 /// <summary>The record of grants gives memory back, and loses no block by that.</summary>
 public sealed class RecordTrimTests

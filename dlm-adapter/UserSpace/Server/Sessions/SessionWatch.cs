@@ -1,3 +1,4 @@
+using Cluster.Client.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -11,14 +12,17 @@ internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<Se
     // A session is idle after one to two intervals without a lock.
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
+    private readonly HashSet<ProcessIdentity> _processes = [];
+
     /// <summary>Runs until <paramref name="stop"/>; never fails.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
+        using ExitWatch exits = new(ExitWatch.SpareDescriptors());
         while (!stop.IsCancellationRequested)
         {
             try
             {
-                Check();
+                Check(exits);
             }
             catch (Exception e)
             {
@@ -29,19 +33,18 @@ internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<Se
         }
     }
 
-    private void Check()
+    private void Check(ExitWatch exits)
     {
         Session[] open = sessions.All();
-        foreach (var its in open.Where(each => each.HasTicket).GroupBy(each => each.Client))
+        _processes.Clear();
+        _processes.UnionWith(open.Where(each => each.HasTicket).Select(each => each.Process));
+        HashSet<ProcessIdentity> ended = exits.FindEnded(_processes);
+        foreach (Session session in open.Where(each => each.HasTicket))
         {
-            bool hasEnded = its.Key.Identity.HasEnded();
-            foreach (Session session in its)
+            session.ReturnTicketIfIdle();
+            if (ended.Contains(session.Process))
             {
-                session.ReturnTicketIfIdle();
-                if (hasEnded)
-                {
-                    session.StopReceiving();
-                }
+                session.StopReceiving();
             }
         }
 
