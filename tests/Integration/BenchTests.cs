@@ -147,6 +147,25 @@ public class BenchTests
         Assert.Equal("clusterctl lock", report.RootElement.GetProperty("command")[0].GetProperty("program").GetString());
     }
 
+    [Theory]
+    [InlineData("redlock,contended", "contended")]
+    [InlineData("pause,holders", "pause,holders")]
+    [InlineData("join,exit,resident", "join,exit,resident")]
+    public async Task The_parts_with_lockds_of_their_own_write_their_figures_down(string parts, string withoutRivals)
+    {
+        using TemporaryFolder folder = new();
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
+
+        ProcessResult result = await ProcessRunner.RunAsync(
+            program, ["locks", "--only", parts, "--quick", "--json", folder["report.json"]], s_limit);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        JsonElement figures = JsonElement.Parse(await File.ReadAllTextAsync(folder["report.json"])).GetProperty("figures");
+        Assert.Equal(
+            Programs.Installed("redis-server") ? parts : withoutRivals,
+            string.Join(',', figures.EnumerateArray().Select(figure => figure.GetProperty("part").GetString()).Distinct()));
+    }
+
     [Fact]
     public async Task The_other_lock_benchmarks_end_and_lose_no_lock_in_a_large_lock_space()
     {

@@ -9,6 +9,7 @@ using Cluster.Benchmarks.Fencing;
 using Cluster.Benchmarks.Kernel;
 using Cluster.Benchmarks.Locks;
 using Cluster.Benchmarks.Locks.Servers;
+using Cluster.Benchmarks.Locks.Service;
 using Cluster.Benchmarks.Scale;
 using Cluster.Benchmarks.Scale.FanOut;
 using Cluster.Benchmarks.Services;
@@ -61,6 +62,8 @@ try
         case ["locks", ..]:
             LocksOptions locks = LocksOptions.Parse(args[1..]);
             return locks.Help ? Help(LocksOptions.Usage) : await LocksBenchmark.RunAsync(locks);
+        case [BulkParts.Command, string lockdSocket, string lockCount]:
+            return await BulkParts.HoldAsync(lockdSocket, lockCount);
         case [ClientProgram.Command]:
             return await ClientProgram.RunAsync();
         case ["api", ..]:

@@ -4,6 +4,7 @@ using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Locks.Deaths;
 using Cluster.Benchmarks.Locks.Others;
 using Cluster.Benchmarks.Locks.Servers;
+using Cluster.Benchmarks.Locks.Service;
 
 namespace Cluster.Benchmarks.Locks;
 
@@ -20,7 +21,9 @@ internal static class LocksBenchmark
             LocksReport report = new() { Machine = MachineFacts.Read(folder, etcd: null, options.Quick) };
             report.Method.AddRange(s_method);
             Console.WriteLine(LocksText.Head(report.Machine));
+            await ServiceParts.RunAsync(options, folder, report);
             await MeasureAsync(options, folder, report);
+            ServiceParts.Compare(report, options.Baseline);
             LocksTargets.Judge(report);
             Console.Write(DetectionText.Tail(report.Verdicts, report.Method));
             if (options.JsonFile is { } file)

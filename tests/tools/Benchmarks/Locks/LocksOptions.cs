@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
 namespace Cluster.Benchmarks.Locks;
 
 /// <summary>The command line of <c>cluster-bench locks</c>, understood.</summary>
@@ -14,19 +17,26 @@ internal sealed record LocksOptions
           --json FILE      write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
           --quick          little of everything; the numbers mean nothing
           --members N      members in the last part (default 64, at least 3)
-          --resources N    resources there (default 1000000)
+          --resources N    resources there, and locks in join, exit and resident (default 1000000)
           --deaths N       deaths there, one a second (default 60)
           --seed N         of the random numbers there
           --mutant         there too: give away what a dead member held without waiting for the proof that it is stopped; violations must be found
-          --only PART,...  only these: local, cached, remote, memory, table, ranges, recovery, others, lockd, command, deaths
+          --only PART,...  only these: local, cached, remote, memory, table, ranges, recovery, others, lockd, command, deaths,
+                           redlock, contended, pause, holders, join, exit, resident
+          --baseline FILE  compare remote and recovery with what another run, such as a former release's, wrote with --json
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
         """;
 
     private static readonly string[] s_parts =
-        ["local", "cached", "remote", "memory", "table", "ranges", "recovery", "others", "lockd", "command", "deaths"];
+    [
+        "local", "cached", "remote", "memory", "table", "ranges", "recovery", "others", "lockd", "command", "deaths",
+        .. Service.ServiceParts.Names,
+    ];
 
     public string? JsonFile { get; init; }
+
+    public JsonNode? Baseline { get; init; }
 
     public bool Quick { get; init; }
 
@@ -58,6 +68,7 @@ internal sealed record LocksOptions
             options = name switch
             {
                 "--json" => options with { JsonFile = Value() },
+                "--baseline" => options with { Baseline = ReadReport(Value()) },
                 "--quick" => options with { Quick = true, Members = 8, Resources = 10_000, Deaths = 5 },
                 "--members" => options with { Members = OptionValues.Number(name, Value(), 3) },
                 "--resources" => options with { Resources = OptionValues.Number(name, Value(), 1) },
@@ -75,4 +86,16 @@ internal sealed record LocksOptions
 
     /// <summary>True when a part is to be measured.</summary>
     public bool Has(string part) => Parts.Contains(part);
+
+    private static JsonObject ReadReport(string path)
+    {
+        try
+        {
+            return JsonNode.Parse(File.ReadAllText(path)) as JsonObject ?? throw new JsonException("it holds no object");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            throw new FormatException($"--baseline needs a file that --json wrote: {e.Message}", e);
+        }
+    }
 }

@@ -37,6 +37,8 @@ internal sealed class LocksReport
 
     public DeathsReport? Deaths { get; set; }
 
+    public List<Service.Figure> Figures { get; } = [];
+
     public List<Verdict> Verdicts { get; } = [];
 }
 

@@ -18,6 +18,9 @@ internal enum ClientKind
     /// <summary>Session advisory locks.</summary>
     Postgres,
 
+    /// <summary>See <see cref="RedlockClient"/>.</summary>
+    Redlock,
+
     /// <summary>As <see cref="Redis"/>, on a key that was never used before.</summary>
     RedisNewNames,
 

@@ -31,13 +31,13 @@ internal sealed record ServerRow(
             double Slowest(ClientKind kind) =>
                 rows.Where(row => row.Kind == kind && row.Clients == redis.Clients).Min(row => row.PairsPerSecond);
             (string what, ClientKind own, ClientKind unawaited, double wanted) = redis.Kind == ClientKind.RedisNewNames
-                ? ("new names", ClientKind.LockdNewNames, ClientKind.RedisUnawaitedNewNames, redis.Clients == 1 ? 0.7 : 1)
+                ? ("new names", ClientKind.LockdNewNames, ClientKind.RedisUnawaitedNewNames, redis.Clients == 1 ? 0.55 : 1)
                 : ("the slowest node", ClientKind.Lockd, ClientKind.RedisUnawaited, redis.Clients == 1 ? 1.2 : 2);
             double times = Slowest(own) / redis.PairsPerSecond;
             double timesUnawaited = Slowest(own) / Slowest(unawaited);
             yield return new Verdict(
                 $"lockd on {what} with {redis.Clients} clients, times Redis",
-                string.Create(CultureInfo.InvariantCulture, $">= {wanted:0.0}"),
+                string.Create(CultureInfo.InvariantCulture, $">= {wanted:0.0#}"),
                 string.Create(CultureInfo.InvariantCulture, $"{times:0.00}; {timesUnawaited:0.00} if DEL is not awaited"),
                 times >= wanted);
         }

@@ -75,7 +75,7 @@ internal static class ServersPart
         .Select(same => same.OrderBy(row => row.PairsPerSecond).ElementAt(same.Count() / 2))
         .OrderBy(row => row.Clients);
 
-    private static async Task UntilGrantingAsync(NodeDefinition node, int members)
+    public static async Task UntilGrantingAsync(NodeDefinition node, int members)
     {
         long began = Stopwatch.GetTimestamp();
         string problem = "";

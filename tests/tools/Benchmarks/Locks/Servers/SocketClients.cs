@@ -24,6 +24,7 @@ internal static class SocketClients
             ClientKind.Lockd or ClientKind.LockdNewNames => new OfLockd(
                 await LockdClient.ConnectAsync(address, LocalCluster.UserSpaceSpace), name, kind == ClientKind.LockdNewNames),
             ClientKind.Postgres => new OfPostgres(address, key),
+            ClientKind.Redlock => new RedlockClient(address, name),
             _ => new OfRedis(address, name, kind),
         };
     }

@@ -1,0 +1,83 @@
+using System.Globalization;
+using Cluster.Locks;
+using Cluster.Locks.UserSpace.Client;
+using Cluster.Tests.DevCluster;
+
+namespace Cluster.Benchmarks.Locks.Service;
+
+/// <summary>What a process with very many locks costs its lockd, and another client of that lockd.</summary>
+internal static class BulkParts
+{
+    public const string Command = "lock-holder";
+
+    private const double WaitMs = 50;
+
+    /// <summary>The holder's process: it keeps its locks until its input ends.</summary>
+    public static async Task<int> HoldAsync(string socket, string count)
+    {
+        await using LockdClient client = await LockdClient.ConnectAsync(socket, LocalCluster.UserSpaceSpace);
+        foreach (int[] batch in Enumerable.Range(0, int.Parse(count, CultureInfo.InvariantCulture)).Chunk(1000))
+        {
+            await Task.WhenAll(batch.Select(number => client.LockAsync($"bulk-{number}", LockMode.EX).AsTask()));
+        }
+
+        Console.WriteLine("ready");
+        _ = Console.ReadLine();
+        return 0;
+    }
+
+    public static async IAsyncEnumerable<Figure> JoinAsync(LocksOptions options, LockdRig rig)
+    {
+        using Child holder = await StartHolderAsync(options, rig);
+        string what = $"longest wait beside {options.Resources} locks when an empty member";
+        yield return new("join", $"{what} leaves", await LongestWaitAsync(options, rig, rig.StopLastAsync), "ms", WaitMs);
+        yield return new("join", $"{what} joins", await LongestWaitAsync(options, rig, rig.StartAsync), "ms", WaitMs);
+    }
+
+    public static async IAsyncEnumerable<Figure> ExitAsync(LocksOptions options, LockdRig rig)
+    {
+        using Child holder = await StartHolderAsync(options, rig);
+        double exit = await LongestWaitAsync(options, rig, async () =>
+        {
+            await holder.StopAsync();
+            await ServiceParts.TimeAsync(rig.Clients[1], "bulk-0");
+            await ServiceParts.TimeAsync(rig.Clients[1], $"bulk-{options.Resources - 1}");
+        });
+        yield return new("exit", $"longest wait when a holder of {options.Resources} locks exits", exit, "ms", WaitMs);
+        double expiry = await LongestWaitAsync(options, rig, () => Task.Delay(options.Quick ? 0 : 25_000));
+        yield return new("exit", "longest wait while its names expire", expiry, "ms", WaitMs);
+    }
+
+    public static async IAsyncEnumerable<Figure> ResidentAsync(LocksOptions options, LockdRig rig)
+    {
+        using Child holder = await StartHolderAsync(options, rig);
+        yield return new("resident", $"lockd with {options.Resources} locks", rig.First.ReadUsage().Megabytes, "MB", 400);
+        await holder.StopAsync();
+        await Task.Delay(options.Quick ? 200 : 60_000);
+        yield return new("resident", "lockd a minute after their release", rig.First.ReadUsage().Megabytes, "MB", 150);
+    }
+
+    private static Task<Child> StartHolderAsync(LocksOptions options, LockdRig rig) =>
+        Child.StartAsync(Environment.ProcessPath!, Command, rig.Socket, $"{options.Resources}");
+
+    private static async Task<double> LongestWaitAsync(LocksOptions options, LockdRig rig, Func<Task> change)
+    {
+        LockdClient bystander = rig.Clients[0];
+        await ServiceParts.TimeAsync(bystander, "bystander");
+        Task changing = Task.Run(async () =>
+        {
+            await change();
+            await Task.Delay(options.Each);
+        });
+        double longest = 0;
+        do
+        {
+            longest = Math.Max(longest, await ServiceParts.TimeAsync(bystander, "bystander"));
+            await Task.Delay(1);
+        }
+        while (!changing.IsCompleted);
+
+        await changing;
+        return longest;
+    }
+}

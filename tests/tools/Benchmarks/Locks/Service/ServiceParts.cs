@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Cluster.Locks;
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
+using Cluster.Tests.DevCluster;
+
+namespace Cluster.Benchmarks.Locks.Service;
+
+/// <summary>The parts that yield <see cref="Figure"/>s. Each gets a new cluster of three nodes.</summary>
+internal static class ServiceParts
+{
+    private static readonly (string Name, Func<LocksOptions, LockdRig, IAsyncEnumerable<Figure>> Run)[] s_parts =
+    [
+        ("redlock", RedlockPart.RunAsync),
+        ("contended", ContendedPart.RunAsync),
+        ("pause", IdleParts.PauseAsync),
+        ("holders", IdleParts.HoldersAsync),
+        ("join", BulkParts.JoinAsync),
+        ("exit", BulkParts.ExitAsync),
+        ("resident", BulkParts.ResidentAsync),
+    ];
+
+    public static IEnumerable<string> Names => s_parts.Select(part => part.Name);
+
+    public static async Task RunAsync(LocksOptions options, string parent, LocksReport report)
+    {
+        foreach (var part in s_parts.Where(each => options.Has(each.Name)))
+        {
+            LocalClusterOptions nodes = new()
+            {
+                Folder = Directory.CreateDirectory(Path.Combine(parent, part.Name)).FullName,
+                WithLockd = false,
+                WithFenceDevices = false,
+                BmcTrouble = BmcTrouble.Unreachable,
+            };
+            await using LocalCluster cluster = await LocalCluster.StartAsync(nodes, CancellationToken.None);
+            await using LockdRig rig = new(cluster);
+            await rig.StartAsync();
+            await foreach (Figure figure in part.Run(options, rig))
+            {
+                Add(report, figure);
+            }
+        }
+    }
+
+    /// <summary>Adds the times of <c>remote</c> and <c>recovery</c> over those in the report of another run.</summary>
+    public static void Compare(LocksReport report, JsonNode? baseline)
+    {
+        if (report.Remote is { } remote && (double?)baseline?["remote"]?["lock"]?["p50Us"] is > 0 and double us)
+        {
+            Add(report, new("remote", "one remote lock, time over the baseline's", remote.Lock.P50Us / us, "x", AtMost: 1));
+        }
+
+        if (report.Recovery is [.., var most] && baseline?["recovery"] is JsonArray and [.., { } former]
+            && (int?)former["locks"] == most.Locks && (double?)former["ms"] is > 0 and double ms)
+        {
+            Add(report, new("recovery", $"re-mastering {most.Locks} locks, time over the baseline's", most.Ms / ms, "x"));
+        }
+    }
+
+    /// <summary>Takes a lock and releases it; returns how many milliseconds the grant took.</summary>
+    public static async Task<double> TimeAsync(LockdClient client, string name)
+    {
+        long began = Stopwatch.GetTimestamp();
+        HeldLock held = await client.LockAsync(name, LockMode.EX).AsTask().WaitAsync(TimeSpan.FromMinutes(2));
+        double ms = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
+        await held.UnlockAsync();
+        return ms;
+    }
+
+    private static void Add(LocksReport report, Figure figure)
+    {
+        Console.Write(figure.ToText());
+        report.Figures.Add(figure);
+        if (figure.Judge() is { } verdict)
+        {
+            report.Verdicts.Add(verdict);
+        }
+    }
+}
