@@ -7,9 +7,8 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>A client's lock in the lock space: passes on what the space says.</summary>
 internal sealed class SessionLock(Session session, ulong number, int adoptsFrom) : HostedLock, IClientLock
 {
-    // What a client that has lost its connection may have missed. Under the space's gate.
-    private ServerMessage? _failure;
-    private PendingNotices _notices;
+    // Under the space's gate.
+    private Rarities? _rare = adoptsFrom == 0 ? null : new() { AdoptsFrom = adoptsFrom };
 
     public Session Session => session;
 
@@ -42,7 +41,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
     /// <summary>What its grants are sealed to; see <see cref="LockSeals"/>.</summary>
     public ulong Place { get; set; }
 
-    internal override int AdoptsFrom => adoptsFrom;
+    internal override int AdoptsFrom => _rare?.AdoptsFrom ?? 0;
 
     /// <summary>A grant as the client gets it, and replays it. Under the space's gate.</summary>
     public Held ToHeld(LockGrant grant)
@@ -67,11 +66,11 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
         if (withAnswer && State == HostedLockState.Held)
         {
-            session.Send(_failure ?? new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
+            session.Send(_rare?.Failure ?? new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
         }
 
         session.Notices?.OnProgress(this); // The client may see the notice for the first time.
-        for (PendingNotices notices = _notices; notices.TryTake(held.Mode, out LockMode blocked);)
+        for (PendingNotices notices = _rare?.Notices ?? default; notices.TryTake(held.Mode, out LockMode blocked);)
         {
             session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = blocked.ToWire() } });
         }
@@ -90,7 +89,8 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
     protected internal override void OnGranted(LockGrant held)
     {
-        (_failure, _notices) = (null, default);
+        _rare?.Failure = null;
+        _rare?.Notices = default;
         held = Record(held, Operations);
 
         // A session that has ended is about to give up this request, too.
@@ -113,14 +113,19 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
         if (!session.IsEnded)
         {
-            _failure = Session.ToFailed(number, failure, text, held is { } kept ? ToHeld(kept) : null);
-            session.Send(_failure);
+            ServerMessage failed = Session.ToFailed(number, failure, text, held is { } kept ? ToHeld(kept) : null);
+            if (held is not null)
+            {
+                (_rare ??= new()).Failure = failed;
+            }
+
+            session.Send(failed);
         }
     }
 
     protected internal override void OnBlocking(LockMode mode)
     {
-        _notices.Add(mode);
+        (_rare ??= new()).Notices.Add(mode);
         if (HasNoticeTimeout)
         {
             session.Notices?.OnNotice(this);
@@ -172,5 +177,15 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         }
 
         return held;
+    }
+
+    /// <summary>What most locks never need.</summary>
+    private sealed class Rarities
+    {
+        // What a client that has lost its connection may have missed.
+        public ServerMessage? Failure;
+        public PendingNotices Notices;
+
+        public int AdoptsFrom { get; init; }
     }
 }
