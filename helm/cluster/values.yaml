@@ -16,6 +16,7 @@ workers:                      # only for mode workers
   issuer:                     # the pod that holds the key of the certificate authority
     nodeSelector: {}          # the workers if left out
     tolerations: []           # every NoSchedule taint if left out
+    affinity: {}
 
 nameOverride: ""
 fullnameOverride: ""          # the pods, and so the nodes of the cluster, are called by it: FULLNAME-0, FULLNAME-1, ...
@@ -121,6 +122,9 @@ resources:
 antiAffinity: required
 zoneSpread: true              # over zones as evenly as can be
 nodeSelector: {}
+affinity: {}                  # added to the chart's own rules. Mode workers takes only nodeAffinity, which chooses the workers
+podSecurityContext: {}        # replaces keys of each pod's context, e.g. { seLinuxOptions: { type: spc_t } }
+securityContext: {}           # seLinuxOptions, appArmorProfile or seccompProfile for each of the chart's containers
 tolerations: []
 priorityClassName: ""         # in mode workers, system-node-critical if left out
 podAnnotations: {}

@@ -38,7 +38,6 @@ internal sealed record Installation(string Namespace, string Name)
     public async Task<Func<JsonObject, bool>> ReadSelectorAsync(KubeApi api)
     {
         JsonObject set = await RequireAsync(api, $"apis/apps/v1/namespaces/{Namespace}/daemonsets/{Name}").ConfigureAwait(false);
-        JsonObject labels = set["spec"]?["template"]?["spec"]?["nodeSelector"] as JsonObject ?? [];
-        return node => labels.All(label => JsonNode.DeepEquals(node["metadata"]?["labels"]?[label.Key], label.Value));
+        return node => NodeSelection.Selects(set["spec"]?["template"]?["spec"], node);
     }
 }

@@ -30,13 +30,9 @@ spec:
   # The daemon must see whether processes that held locks have ended.
   shareProcessNamespace: true
   {{- end }}
-  securityContext:
-    runAsNonRoot: true
-    runAsUser: 10001
-    runAsGroup: 10001
-    fsGroup: 10001
-    fsGroupChangePolicy: OnRootMismatch
-    seccompProfile: { type: RuntimeDefault }
+  {{- $security := dict "runAsNonRoot" true "runAsUser" 10001 "seccompProfile" (dict "type" "RuntimeDefault") }}
+  {{- $_ := merge $security (dict "runAsGroup" 10001 "fsGroup" 10001 "fsGroupChangePolicy" "OnRootMismatch") }}
+  {{- include "cluster.podSecurity" (list $root $security) | nindent 2 }}
   {{- include "cluster.placement" . | nindent 2 }}
   {{- if $values.sidecars }}
   # What Kubernetes calls a sidecar: it starts before the others, and is asked to end when they have. Asked with them, it could cut their grace period short.
@@ -71,6 +67,7 @@ spec:
       resources:
         {{- toYaml $values.resources | nindent 8 }}
       securityContext:
+        {{- with $values.securityContext }}{{ toYaml . | nindent 8 }}{{ end }}
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         capabilities: { drop: [ALL] }

@@ -4,6 +4,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "cluster.fullname" . }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "daemon") | nindent 4 }}
   {{- with include "cluster.machines" . | fromJsonArray }}

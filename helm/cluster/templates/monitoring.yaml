@@ -7,6 +7,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" $ "component" "monitoring") | nindent 4 }}
     {{- with .labels }}
@@ -50,6 +51,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" $ "component" "monitoring") | nindent 4 }}
     {{- with .labels }}
@@ -67,6 +69,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-dashboard
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" $ "component" "monitoring") | nindent 4 }}
     {{- with .labels }}

@@ -4,6 +4,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ include "cluster.fullname" . }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "daemon") | nindent 4 }}
 spec:

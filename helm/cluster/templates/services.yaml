@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "cluster.headless" . }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "peers") | nindent 4 }}
 spec:
@@ -23,6 +24,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "cluster.fullname" . }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "api") | nindent 4 }}
 spec:

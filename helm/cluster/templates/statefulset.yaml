@@ -16,6 +16,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $set.name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" $ "component" "daemon") | nindent 4 }}
 spec:

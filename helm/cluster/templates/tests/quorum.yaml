@@ -9,6 +9,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "cluster.fullname" . }}-test
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "test") | nindent 4 }}
   annotations:
@@ -21,10 +22,8 @@ spec:
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  securityContext:
-    runAsNonRoot: true
-    runAsUser: 10001
-    seccompProfile: { type: RuntimeDefault }
+  {{- $security := dict "runAsNonRoot" true "runAsUser" 10001 "seccompProfile" (dict "type" "RuntimeDefault") }}
+  {{- include "cluster.podSecurity" (list . $security) | nindent 2 }}
   containers:
     - name: clusterctl
       image: {{ include "cluster.image" . | quote }}
@@ -39,6 +38,7 @@ spec:
         - { name: ca, mountPath: /etc/cluster/pki, readOnly: true }
         {{- end }}
       securityContext:
+        {{- with .Values.securityContext }}{{ toYaml . | nindent 8 }}{{ end }}
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         capabilities: { drop: [ALL] }

@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "cluster.fullname" . }}-test
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "test") | nindent 4 }}
   annotations:
@@ -18,7 +19,10 @@ spec:
   {{- end }}
   tolerations:
     {{- include "cluster.workers.tolerations" . | nindent 4 }}
-  securityContext: { runAsUser: 0, runAsGroup: 0 }
+  {{- with (.Values.affinity).nodeAffinity }}
+  affinity: { nodeAffinity: {{ toJson . }} }
+  {{- end }}
+  {{- include "cluster.podSecurity" (list . (dict "runAsUser" 0 "runAsGroup" 0)) | nindent 2 }}
   containers:
     - name: clusterctl
       {{- include "cluster.workers.container" (list .) | nindent 6 }}

@@ -32,7 +32,7 @@ No fence device is configured: when a worker fails, its pods and locks wait unti
     {{- if not (has .metadata.name $targets) }}{{ $unfenced = append $unfenced .metadata.name }}{{ end }}
   {{- end }}
 {{- end }}
-{{- if $nodes.items }}
+{{- if and $nodes.items (not .Values.affinity) }}
 {{- if lt (len $workers) 3 }}
 
 WARNING: nodeSelector matches {{ len $workers }} of the Nodes. Fewer than three workers may have no quorum to fence a failed one.

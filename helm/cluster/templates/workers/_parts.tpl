@@ -48,9 +48,12 @@ image: {{ include "cluster.image" (first .) | quote }}
 imagePullPolicy: {{ (first .).Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
+  {{- with (first .).Values.securityContext }}{{ toYaml . | nindent 2 }}{{ end }}
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
-  seccompProfile: { type: RuntimeDefault }
+  {{- if not ((first .).Values.securityContext).seccompProfile }}
+  seccompProfile: {{ toJson (default (dict "type" "RuntimeDefault") ((first .).Values.podSecurityContext).seccompProfile) }}
+  {{- end }}
   capabilities:
     drop: [ALL]
     {{- with rest . }}
@@ -62,6 +65,7 @@ securityContext:
 {{- define "cluster.workers.role" -}}
 {{- $labels := include "cluster.labels" (dict "root" .root "component" "rbac") | fromYaml -}}
 {{- $metadata := merge (pick . "name" "namespace") (dict "labels" $labels) -}}
+{{- if eq .kind "Role" }}{{ $_ := merge $metadata (dict "namespace" .root.Release.Namespace) }}{{ end -}}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ .kind }}Binding

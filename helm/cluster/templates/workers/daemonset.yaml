@@ -10,6 +10,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "daemon") | nindent 4 }}
 data:
@@ -20,6 +21,7 @@ apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "daemon") | nindent 4 }}
 spec:
@@ -58,7 +60,10 @@ spec:
       {{- end }}
       # Also out-of-service, which is removed only after this pod has rejoined.
       tolerations: [{ operator: Exists }]
-      securityContext: { runAsUser: 0, runAsGroup: 0 }
+      {{- with (.Values.affinity).nodeAffinity }}
+      affinity: { nodeAffinity: {{ toJson . }} }
+      {{- end }}
+      {{- include "cluster.podSecurity" (list . (dict "runAsUser" 0 "runAsGroup" 0)) | nindent 6 }}
       initContainers:
         - name: enroll
           {{- include "cluster.workers.container" (list .) | nindent 10 }}

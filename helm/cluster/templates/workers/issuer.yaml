@@ -10,6 +10,7 @@ apiVersion: v1
 kind: {{ $kind }}
 metadata:
   name: {{ $name }}-{{ $suffix }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
   annotations:
@@ -20,6 +21,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}-issuer
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
 ---
@@ -28,6 +30,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ $name }}-issuer
+  namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
 spec:
@@ -50,7 +53,12 @@ spec:
       tolerations:
         {{- include "cluster.workers.tolerations" . | nindent 8 }}
       {{- end }}
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001 }
+      {{- if $issuer.affinity }}
+      affinity: {{ toJson $issuer.affinity }}
+      {{- else if and (.Values.affinity).nodeAffinity (not $issuer.nodeSelector) }}
+      affinity: {{ toJson .Values.affinity }}
+      {{- end }}
+      {{- include "cluster.podSecurity" (list . (dict "runAsNonRoot" true "runAsUser" 10001 "runAsGroup" 10001)) | nindent 6 }}
       containers:
         - name: issuer
           {{- include "cluster.workers.container" (list .) | nindent 10 }}
