@@ -156,6 +156,7 @@ hooks:
 #   caFile: /etc/cluster/kubernetes-ca.crt
 #   tokenFile: /etc/cluster/secrets/kubernetes
 #   nodeNames: { n1: worker-a }   # default: the node's name in lower case
+#   fencers: [n1, n2, n3, n4]     # default: all nodes have the secrets and the rights
 #   fenceNotReadyAfter: 5m        # default: only if its daemon is down too
 
 logLevel: information         # trace, debug, information (or info), warning, error, critical; 'clusterctl log-level' changes it while the daemon runs

@@ -9,6 +9,7 @@ mode: statefulset
 
 workers:                      # only for mode workers
   fenceNotReadyAfter: ""      # e.g. 5m: also fence a Node that stays NotReady for so long while its daemon runs
+  fencers: []                 # four or more Nodes that alone get fencing.secretName and the rights to release pods
   lockd:
     args: []                  # more options, e.g. [--allow-space, "jobs-*"] (docs/reference/lockd.md)
     resources:

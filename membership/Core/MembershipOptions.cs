@@ -32,6 +32,9 @@ public sealed record MembershipOptions
     /// <summary>This machine runs an orchestrator's workload, and the shell carries out a <see cref="ReleaseDuty"/>.</summary>
     public bool HasWorkload { get; init; }
 
+    /// <summary>The names of the members that may carry out a <see cref="ReleaseDuty"/>; empty if all may.</summary>
+    public IReadOnlyList<string> Releasers { get; init; } = [];
+
     /// <summary>How long this node, as leader, lets a power-on wait for a release.</summary>
     public TimeSpan ReleaseWait { get; init; } = DefaultReleaseWait;
 

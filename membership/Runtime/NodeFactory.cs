@@ -60,6 +60,7 @@ internal static class NodeFactory
             ApiUrl = options.ApiUrl,
             Kubelet = options.Kubelet,
             HasWorkload = options.HasWorkload,
+            Releasers = options.Releasers,
             ReleaseWait = options.ReleaseWait,
             Nonce = nonce,
             Resumes = resumes,

@@ -88,6 +88,9 @@ public sealed record NodeRuntimeOptions
     /// <inheritdoc cref="MembershipOptions.HasWorkload"/>
     public bool HasWorkload { get; init; }
 
+    /// <inheritdoc cref="MembershipOptions.Releasers"/>
+    public IReadOnlyList<string> Releasers { get; init; } = [];
+
     /// <inheritdoc cref="MembershipOptions.ReleaseWait"/>
     public TimeSpan ReleaseWait { get; init; } = MembershipOptions.DefaultReleaseWait;
 

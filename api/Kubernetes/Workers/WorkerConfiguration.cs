@@ -37,6 +37,17 @@ internal static class WorkerConfiguration
             }
         }
 
+        if (Child(common, "kubernetes") is YamlMappingNode section && Child(section, "fencers") is YamlSequenceNode fencers)
+        {
+            List<string> names = [.. fencers.OfType<YamlScalarNode>().Select(node => MemberNames.Of(node.Value ?? ""))];
+            section.Children["fencers"] = new YamlSequenceNode(names.Select(Quoted));
+            if (!names.Contains(self.Name))
+            {
+                // It uses its pod's own account.
+                section.Children.Remove(new YamlScalarNode("tokenFile"));
+            }
+        }
+
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         text.WriteLine("# Written by 'clusterctl kubernetes enroll' whenever the pod starts. Change the chart's values instead.");
         new YamlStream(new YamlDocument(common)).Save(text, assignAnchors: false);

@@ -9,6 +9,9 @@ internal sealed record KubernetesConfiguration(KubeAccess Access)
     /// <summary>The Nodes of the members that are not named as their Nodes.</summary>
     public IReadOnlyDictionary<string, string> NodeNames { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The members that have the devices' secrets and the rights to release pods; empty if all have.</summary>
+    public IReadOnlyList<string> Fencers { get; init; } = [];
+
     /// <summary>How long a Node may be NotReady beside a living daemon before it is fenced; null for no limit.</summary>
     public TimeSpan? FenceNotReadyAfter { get; init; }
 

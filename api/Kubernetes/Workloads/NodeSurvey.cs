@@ -71,10 +71,12 @@ internal sealed partial class NodeSurvey(
     private View Read(ClusterNode node, MonotonicTime now)
     {
         bool acts = node.ReleaseDutyAt(now).IsMine;
-        bool looks = acts || node.State.Voters.Contains(self);
+        bool isFencer = context.Configuration.Fencers.Contains(node.State.FindNode(self)?.Name ?? "");
+        bool looks = acts || isFencer || node.State.Voters.Contains(self);
         return new View(
             looks,
             acts,
+            isFencer || context.Configuration.Fencers.Count == 0,
             looks && node.IsQuorate(now) ? Worker.AllOf(node.State) : [],
             acts ? ReleaseEvents.Of(node.State, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : [],
             node.Settings.Fencing.OnDown);
@@ -103,7 +105,11 @@ internal sealed partial class NodeSurvey(
             }
 
             await KeepAsync(api, nodes, view.Acts, found, cancellation).ConfigureAwait(false);
-            await ReviewAsync(api, found).ConfigureAwait(false);
+            if (view.NeedsRights)
+            {
+                await ReviewAsync(api, found).ConfigureAwait(false);
+            }
+
             foreach ((Worker worker, KubeNode node) in matched.Where(each => !each.Worker.IsSilent))
             {
                 if (await WorkerCheck.UntaintAsync(worker, node, view.Acts).ConfigureAwait(false) is { } stays)
@@ -243,7 +249,7 @@ internal sealed partial class NodeSurvey(
     [LoggerMessage(6102, LogLevel.Warning, "Kubernetes: {Problem}; {Remedy}")]
     private static partial void LogFinding(ILogger log, string problem, string remedy);
 
-    private sealed record View(bool Looks, bool Acts, Worker[] Workers, NodeEvent[] Events, FenceKind OnDown)
+    private sealed record View(bool Looks, bool Acts, bool NeedsRights, Worker[] Workers, NodeEvent[] Events, FenceKind OnDown)
     {
         public bool DiffersFrom(View other) =>
             (Looks, Acts) != (other.Looks, other.Acts)

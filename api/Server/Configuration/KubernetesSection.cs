@@ -22,6 +22,7 @@ internal static class KubernetesSection
         string caFile = map.FullPath("caFile", directory) ?? KubeAccess.PodCaFile;
         string tokenFile = map.FullPath("tokenFile", directory) ?? KubeAccess.PodTokenFile;
         IReadOnlyDictionary<string, string> names = ReadNames(map);
+        IReadOnlyList<string> fencers = map.Texts("fencers");
         TimeSpan? notReady = map.Duration("fenceNotReadyAfter");
         if (notReady?.TotalSeconds < 30)
         {
@@ -32,6 +33,7 @@ internal static class KubernetesSection
         return server is null || !root.Has("kubernetes") ? null : new(new KubeAccess(server, caFile, tokenFile))
         {
             NodeNames = names,
+            Fencers = fencers,
             FenceNotReadyAfter = notReady,
         };
     }

@@ -78,6 +78,20 @@ internal sealed partial class Daemon
         }
     }
 
+    private static FenceDeviceSet CreateDevices(
+        DaemonConfiguration configuration, FenceAgentRegistry registry, SecretSource secrets)
+    {
+        if (configuration.Kubernetes is not { Fencers.Count: > 0 })
+        {
+            return FenceDeviceSet.Create(configuration.Devices, registry, secrets);
+        }
+
+        // Only fencers get the secrets, perhaps after this start. The others need the devices to plan attempts when they lead.
+        FenceDeviceSet devices = new(registry, secrets);
+        devices.Apply(configuration.Devices);
+        return devices;
+    }
+
     private string? WhyUnreadable(string reference)
     {
         try

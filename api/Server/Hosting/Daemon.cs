@@ -63,7 +63,7 @@ internal sealed partial class Daemon : IAsyncDisposable
             plugIns = configuration.PlugIns is { } folder ? PlugInProcess.StartAsync(new PlugInOptions(folder)).GetAwaiter().GetResult() : null;
             FenceAgentRegistry registry = FencePlugIns.With(configuration.Cluster, configuration.Self.Name, plugIns?.PlugIns ?? []);
             var secrets = new SecretSource(configuration.BaseDirectory);
-            FenceDeviceSet devices = FenceDeviceSet.Create(configuration.Devices, registry, secrets);
+            FenceDeviceSet devices = CreateDevices(configuration, registry, secrets);
             var fencing = new FenceEngine(registry, secrets, devices) { Placement = pod.Placement };
             return new Daemon(configuration, credentials, fencing, plugIns, means, pod);
         }
@@ -178,6 +178,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         Nodes = [.. _configuration.Nodes.Select(node => new NodePeer(new NodeId(node.Id), node.Name, node.Addresses))],
         IsFounder = _configuration.IsFounder,
         HasWorkload = _configuration.Kubernetes is not null,
+        Releasers = _configuration.Kubernetes?.Fencers ?? [],
         Arbiters = [.. _configuration.Nodes.Where(node => node.IsArbiter).Select(node => new NodeId(node.Id))],
         AbsentFounders = [.. _configuration.Nodes.Where(node => node.IsAbsent).Select(node => new NodeId(node.Id))],
         DataDirectory = _configuration.DataDirectory,

@@ -29,7 +29,7 @@
 {{- fail "mode can't go from workers to statefulset: it is fixed at install. Set mode: workers, or uninstall first" -}}
 {{- end -}}
 {{- $workers := default dict .Values.workers -}}
-{{- if or $workers.fenceNotReadyAfter ($workers.lockd).args (compact (values (default dict $workers.issuer))) -}}
+{{- if or $workers.fenceNotReadyAfter $workers.fencers ($workers.lockd).args (compact (values (default dict $workers.issuer))) -}}
 {{- fail "the values under workers have no effect in mode statefulset; set mode: workers, or leave them out" -}}
 {{- end -}}
 {{- if and $old $old.data (ne (len $old.data) (int .Values.replicas)) -}}

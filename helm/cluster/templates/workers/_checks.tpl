@@ -52,6 +52,9 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
+{{- if and (.workers).fencers (lt (len .workers.fencers) 4) -}}
+{{- fail "workers.fencers needs at least four Nodes, because three others probe each worker's device" -}}
+{{- end -}}
 {{- with (.workers).fenceNotReadyAfter -}}
 {{- $_ := include "cluster.milliseconds" (dict "key" "workers.fenceNotReadyAfter" "text" . "minSeconds" 30) -}}
 {{- end -}}

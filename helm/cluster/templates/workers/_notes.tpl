@@ -41,6 +41,12 @@ WARNING: nodeSelector matches {{ len $workers }} of the Nodes. Fewer than three 
 
 WARNING: fencing.devices has no device for {{ join ", " $unfenced }}.
 {{- end }}
+{{- range (.Values.workers).fencers }}
+{{- if not (has . $workers) }}
+
+WARNING: {{ . }} in workers.fencers is not a Node that nodeSelector matches.
+{{- end }}
+{{- end }}
 {{- range uniq $targets }}
 {{- if not (has . $workers) }}
 

@@ -7,7 +7,9 @@ api:
   socket: /run/cluster-admin/api.sock
 members:
   socket: /run/cluster/members.sock
-kubernetes: { {{- with (.Values.workers).fenceNotReadyAfter }} fenceNotReadyAfter: {{ quote . }} {{ end -}} }
+kubernetes: {
+  {{- with (.Values.workers).fencers }} fencers: {{ toJson . }}, tokenFile: /etc/cluster/secrets/.token, {{ end }}
+  {{- with (.Values.workers).fenceNotReadyAfter }} fenceNotReadyAfter: {{ quote . }} {{ end -}} }
 {{- include "cluster.settings" . }}
 {{- end -}}
 

@@ -4,7 +4,8 @@
 {{- $config := include "cluster.workers.config" . }}
 {{- $worker := printf "%s, --state, /var/lib/cluster" (include "cluster.workers.release" .) }}
 {{- $account := "{ name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }" }}
-{{- $secrets := dict "secrets" .Values.fencing.secretName "archive" .Values.archive.secretName }}
+{{- $fencers := (.Values.workers).fencers }}
+{{- $secrets := dict "secrets" (or $fencers .Values.fencing.secretName) "archive" .Values.archive.secretName }}
 {{- $lockd := default dict (.Values.workers).lockd }}
 apiVersion: v1
 kind: ConfigMap
@@ -155,7 +156,10 @@ spec:
               - serviceAccountToken: { path: token, expirationSeconds: 3607 }
               - configMap: { name: kube-root-ca.crt, items: [{ key: ca.crt, path: ca.crt }] }
         {{- range $volume, $secret := $secrets }}
-        {{- if $secret }}
+        {{- if and $fencers (eq $volume "secrets") }}
+        # Empty, except on the fencers.
+        - { name: secrets, hostPath: { path: /run/cluster-fencer, type: DirectoryOrCreate } }
+        {{- else if $secret }}
         - { name: {{ $volume }}, secret: { secretName: {{ quote $secret }}, defaultMode: 0400 } }
         {{- end }}
         {{- end }}

@@ -55,6 +55,9 @@ spec:
       {{- end }}
       {{- if $issuer.affinity }}
       affinity: {{ toJson $issuer.affinity }}
+      {{- else if and (.Values.workers).fencers (not $issuer.nodeSelector) }}
+      affinity:
+        {{- include "cluster.onNodes" .Values.workers.fencers | nindent 8 }}
       {{- else if and (.Values.affinity).nodeAffinity (not $issuer.nodeSelector) }}
       affinity: {{ toJson .Values.affinity }}
       {{- end }}

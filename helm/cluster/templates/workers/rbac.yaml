@@ -3,20 +3,32 @@
 {{- $name := include "cluster.fullname" . }}
 {{- $global := include "cluster.workers.globalName" . }}
 {{- $worker := dict "root" . "account" $name }}
+{{- $fencers := (.Values.workers).fencers }}
+{{- $fencer := dict "root" . "account" (ternary $name (printf "%s-fencer" $name) (empty $fencers)) }}
 {{- $issuer := dict "root" . "account" (printf "%s-issuer" $name) }}
 {{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" $global) $worker) }}
 rules:
+  - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
+{{- if $fencers }}
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch] }
+  - { apiGroups: [""], resources: [pods], verbs: [list] }
+  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
+{{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" (printf "%s.fencer" $global)) $fencer) }}
+rules:
+{{- end }}
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch, patch] }
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
   - { apiGroups: [""], resources: [nodes/status, pods/status], verbs: [patch] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
-  - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
-{{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $global "namespace" "default") $worker) }}
+{{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $global "namespace" "default") $fencer) }}
 rules:
   - { apiGroups: [""], resources: [events], verbs: [create] }
 {{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $name) $worker) }}
 rules:
+  {{- if $fencers }}
+  - { apiGroups: [""], resources: [pods], verbs: [delete] }
+  {{- end }}
   - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-members], verbs: [get] }
   - { apiGroups: [apps], resources: [daemonsets], resourceNames: [{{ $name }}], verbs: [get] }
 {{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" (printf "%s.issuer" $global)) $issuer) }}

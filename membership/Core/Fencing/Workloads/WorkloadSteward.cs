@@ -77,8 +77,11 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
             ? leading
             : state.Nodes.FirstOrDefault(CanAct);
         bool isMine = actor?.Id == options.Self;
+        bool standsIn = options.Releasers.Count == 0
+            ? state.Voters.Contains(options.Self)
+            : state.FindNode(options.Self) is { } own && CanAct(own);
         IEnumerable<OwedRelease> owed = _owed
-            .Where(each => isMine || (now - each.Since >= s_overdue && state.Voters.Contains(options.Self)))
+            .Where(each => isMine || (now - each.Since >= s_overdue && standsIn))
             .Select(each => Describe(state.FindOperation(each.Operation)!, now - each.Since, wallClockMs));
         return isCurrent && options.HasWorkload ? new(isMine, [.. owed]) : new(false, []);
     }
@@ -97,8 +100,9 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
         }
     }
 
-    private static bool CanAct(NodeRecord node) =>
-        node is { HasWorkload: true, State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false };
+    private bool CanAct(NodeRecord node) =>
+        node is { HasWorkload: true, State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false }
+        && (options.Releasers.Count == 0 || options.Releasers.Contains(node.Name));
 
     private static OwedRelease Describe(FenceOperation operation, TimeSpan knownFor, long wallClockMs)
     {

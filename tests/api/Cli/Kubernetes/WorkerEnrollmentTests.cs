@@ -110,6 +110,7 @@ public sealed class WorkerEnrollmentTests : IDisposable
         var common = (YamlMappingNode)YamlFile.Parse($$"""
             cluster: test
             quorum: { votersWanted: 5 }
+            kubernetes: { server: "https://127.0.0.1:1", fencers: [{{(id == 1 ? node : "other")}}], tokenFile: /fencer, }
             fencing:
               devices:
                 - { name: bmc, agent: ipmi, targets: [{{node}}, later], parameters: { password: "file:/bmc" } }
@@ -122,5 +123,7 @@ public sealed class WorkerEnrollmentTests : IDisposable
         Assert.Equal((id, name, id == 1), (read.Self.Id, read.Self.Name, read.IsFounder));
         Assert.Equal(new IPEndPoint(IPAddress.IPv6Any, 7200), read.Api.Listen);
         Assert.Equal($"{name} later", string.Join(' ', Assert.Single(read.Devices).Targets));
+        Assert.Equal(id == 1 ? name : "other", Assert.Single(read.Kubernetes!.Fencers));
+        Assert.Equal(id == 1 ? "/fencer" : KubeAccess.PodTokenFile, read.Kubernetes.Access.TokenFile);
     }
 }

@@ -103,6 +103,18 @@ public sealed class WorkloadStewardTests
         Assert.Equal("rack", Assert.Single(_fencing.State.FindNode("n1")!.Labels).Key);
     }
 
+    [Theory]
+    [InlineData(2u, false)]
+    [InlineData(3u, true)]
+    public void A_leader_without_the_rights_leaves_the_duty_to_a_releaser(uint node, bool acts)
+    {
+        MembershipOptions options =
+            new() { Self = new(node), Nodes = [], Nonce = 1, BootId = "b1", HasWorkload = true, Releasers = ["n3"] };
+        WorkloadSteward steward = new(options, _fencing.State);
+
+        Assert.Equal(acts, steward.Duty(new(2), true, _fencing.Driver.Now, _fencing.Driver.WallClockMs).IsMine);
+    }
+
     private ReleaseDuty DutyOf(uint node, uint leader = 1, bool isCurrent = true)
     {
         MembershipOptions options = new() { Self = new(node), Nodes = [], Nonce = 1, BootId = "b1", HasWorkload = true };

@@ -1,0 +1,3 @@
+# refused: workers.fencers
+mode: workers
+workers: { fencers: [a, b, c] }

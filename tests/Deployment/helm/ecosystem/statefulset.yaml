@@ -1,0 +1,9 @@
+enabled: true
+podSecurityContext: { seLinuxOptions: { type: spc_t } }
+securityContext: { appArmorProfile: { type: RuntimeDefault } }
+affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms: [{ matchExpressions: [{ key: rack, operator: Exists }] }]
+  podAntiAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: rack, labelSelector: { matchLabels: { app: db } } }]

@@ -1,0 +1,8 @@
+mode: workers
+enabled: true
+podSecurityContext: { seLinuxOptions: { type: spc_t } }
+securityContext: { appArmorProfile: { type: RuntimeDefault } }
+affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms: [{ matchExpressions: [{ key: rack, operator: Exists }] }]
