@@ -42,6 +42,11 @@ internal sealed class CipherSuite
     public int IntegrityLength { get; }
 
     [SuppressMessage("Security", "CA5350", Justification = "Suite 3 is HMAC-SHA1 by the specification; suite 17 is tried first.")]
-    public byte[] Hmac(ReadOnlySpan<byte> key, ReadOnlySpan<byte> data) =>
-        HashLength == 20 ? HMACSHA1.HashData(key, data) : HMACSHA256.HashData(key, data);
+    public byte[] Hmac(ReadOnlySpan<byte> key, ReadOnlySpan<byte> data)
+    {
+        // A strict FIPS module refuses keys under 14 bytes. HMAC pads its key with zeros too, so the result is the same.
+        var padded = new byte[Math.Max(key.Length, HashLength)];
+        key.CopyTo(padded);
+        return HashLength == 20 ? HMACSHA1.HashData(padded.AsSpan(), data) : HMACSHA256.HashData(padded.AsSpan(), data);
+    }
 }
