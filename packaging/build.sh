@@ -18,7 +18,7 @@ usage: ./cluster package [--out DIR] [--only KIND,...] [--arch ARCH,...]
   rpm         the same two as NAME-VERSION-1.x86_64.rpm or NAME-VERSION-1.aarch64.rpm
   python      the Python client's wheel, which the package clusterd also holds
   nuget       the libraries, for which DIR is a local feed
-  kubernetes  the OCI image clusterd_VERSION_amd64.oci.tar and the Helm chart cluster-VERSION.tgz; only for amd64
+  kubernetes  the OCI image clusterd_VERSION_ARCH.oci.tar and the Helm chart cluster-VERSION.tgz
 
   ARCH is amd64 (the default) or arm64. Programs in the folders $CLUSTER_PROGRAMS and $CLUSTER_PROGRAMS_ARM64 are not compiled
   again. Beside the packages goes the SBOM of their programs, clusterd_VERSION.cdx.json or clusterd_VERSION_arm64.cdx.json.
@@ -50,8 +50,7 @@ while [ $# -gt 0 ]; do
   shift 2
 done
 if [ -z "$only" ]; then
-  only=debian,python,nuget
-  [ "$architectures" = arm64 ] || only+=,kubernetes
+  only=debian,python,nuget,kubernetes
   if command -v rpmbuild >/dev/null; then only+=,rpm; else echo "cluster: no RPM is built without rpmbuild; install rpm" >&2; fi
 fi
 
@@ -60,13 +59,12 @@ wants() { [[ $only =~ $1 ]]; }
 
 # Before the compiler has spent minutes.
 check_tools() {
-  if wants kubernetes && [ "$architectures" = arm64 ]; then refuse "the image is only for amd64; add that to --arch"; fi
   if wants 'debian|kubernetes'; then require dpkg-deb dpkg; fi
   if wants rpm; then require rpmbuild rpm; fi
   if wants 'debian|rpm|kubernetes'; then require jq jq; fi
   for each in ${architectures/,/ }; do
     use_architecture "$each"
-    if wants 'debian|rpm' && [ -n "$cross" ]; then require_cross_compiler && require "qemu-$machine" qemu-user; fi
+    if wants 'debian|rpm|kubernetes' && [ -n "$cross" ]; then require_cross_compiler && require "qemu-$machine" qemu-user; fi
   done
 }
 
@@ -88,6 +86,7 @@ add_files() {
   install -D -m 644 packaging/systemd/clusterd.slice.conf "$tree/usr/lib/systemd/system/system.slice.d/10-clusterd.conf"
   cp packaging/systemd/clusterd.sysusers.conf "$tree/usr/lib/sysusers.d/clusterd.conf"
   cp packaging/systemd/clusterd.tmpfiles.conf "$tree/usr/lib/tmpfiles.d/clusterd.conf"
+  install -D -m 644 -t "$tree/usr/lib/firewalld/services" packaging/firewalld/*.xml
   cp packaging/lockd.env "$tree/etc/cluster/"
   install -D -m 644 -t "$tree/etc/needrestart/conf.d" packaging/needrestart/clusterd.conf
   for unit in clusterd lockd cluster-dlmd cluster-services; do
@@ -143,15 +142,20 @@ pack_with() {
 }
 
 package_for_kubernetes() {
-  mkdir "$work/programs"
-  if [ -d "$work/amd64" ]; then
-    ln -s "$work"/amd64/*/usr/lib/clusterd/* "$work/programs/"
-  else
-    packaging/programs.sh "$work/programs" lockd clusterctl clusterd clusterd-plugins
-  fi
-  packaging/image.sh "$work/programs" "$out/clusterd_${version}_amd64.oci.tar"
+  local programs
+  for each in ${architectures/,/ }; do
+    programs=$work/programs-$each
+    mkdir "$programs"
+    if [ -d "$work/$each" ]; then
+      ln -s "$work/$each"/*/usr/lib/clusterd/* "$programs/"
+    else
+      packaging/programs.sh --arch "$each" "$programs" lockd clusterctl clusterd clusterd-plugins
+    fi
+    packaging/image.sh "$programs" "$out/clusterd_${version}_$each.oci.tar" "$each"
+    echo "$out/clusterd_${version}_$each.oci.tar"
+  done
   packaging/chart.sh "$out/cluster-$version.tgz"
-  printf '%s\n' "$out/clusterd_${version}_amd64.oci.tar" "$out/cluster-$version.tgz"
+  echo "$out/cluster-$version.tgz"
 }
 
 # Also of what an earlier run with another --only or --arch has left.
@@ -159,7 +163,7 @@ write_checksums() (
   cd "$out"
   LC_ALL=C
   shopt -s nullglob
-  sha256sum Cluster.*."$version".{nupkg,snupkg} clusterd*_"$version"{.cdx.json,_*.cdx.json,_*.deb,_amd64.oci.tar} \
+  sha256sum Cluster.*."$version".{nupkg,snupkg} clusterd*_"$version"{.cdx.json,_*.cdx.json,_*.deb,_*.oci.tar} \
     clusterd*-"${version//-/\~}"-1.*.rpm clusterd_client-"$version"-*.whl cluster*-"$version".tgz >SHA256SUMS
 )
 

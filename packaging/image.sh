@@ -1,10 +1,14 @@
 #!/usr/bin/env bash
-# Builds the chart's image as an OCI archive, without Docker, a registry or root: packaging/image.sh PROGRAMS_DIR OUT_TAR.
+# Builds the chart's image as an OCI archive, without Docker, a registry or root: packaging/image.sh PROGRAMS_DIR OUT_TAR [ARCH].
 # The libraries come from this machine's apt sources, so they fit programs that were linked here. Their packages are kept in
 # artifacts/image. The same programs, packages and commit give the same archive, byte for byte.
 # Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the packages could not be fetched.
 set -euo pipefail
-[[ $# -eq 2 && -d $1 && -n $2 ]] || { echo "usage: packaging/image.sh PROGRAMS_DIR OUT_TAR" >&2; exit 2; }
+[[ $# == [23] && -d $1 && -n $2 ]] || { echo "usage: packaging/image.sh PROGRAMS_DIR OUT_TAR [ARCH]" >&2; exit 2; }
+# shellcheck source=architecture.sh
+source "$(dirname "${BASH_SOURCE[0]}")/architecture.sh"
+use_architecture "${3:-amd64}"
+[ -z "$cross" ] || require "qemu-$machine" qemu-user
 for tool in apt-get dpkg-deb jq; do
   command -v "$tool" >/dev/null || { echo "cluster: $tool is needed to build the image" >&2; exit 1; }
 done
@@ -14,7 +18,7 @@ done
 export LC_ALL=C
 umask 022
 programs=$(realpath "$1") out=$(realpath -m "$2") source=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
-cache=$source/artifacts/image
+cache=$source/artifacts/image$suffix
 version=$(sed -n 's/^appVersion: "\(.*\)"$/\1/p' "$source/helm/cluster/Chart.yaml")
 epoch=${SOURCE_DATE_EPOCH:-$(git -C "$source" log -1 --format=%ct 2>/dev/null || date +%s)}
 work=$(mktemp -d)
@@ -23,11 +27,14 @@ cd "$work"
 mkdir -p "$cache" "$(dirname "$out")" debs image/blobs/sha256
 
 apt_options=(-qq -o "APT::Sandbox::User=$(id -un)")
+if [ -n "$cross" ]; then
+  apt_options+=(-o "APT::Architecture=$arch" -o "APT::Architectures=$arch" -o Dir::State::status=/dev/null -o "Dir::Cache=$work")
+fi
 packages=(base-files libc6 libssl3 ca-certificates busybox util-linux)
 if [ -d /usr/share/doc/libssl3t64 ]; then packages[2]=libssl3t64; fi
 if [ -x "$programs/clusterd-plugins" ]; then
   # The third has the licenses of the other two.
-  packages+=(libgcc-s1 libstdc++6 "$(dpkg-query -W -f '${source:Package}' libgcc-s1:amd64)-base")
+  packages+=(libgcc-s1 libstdc++6 "$(dpkg-query -W -f '${source:Package}' "libgcc-s1:$(dpkg --print-architecture)")-base")
 fi
 
 download() {
@@ -66,7 +73,7 @@ unpack_packages() {
 }
 
 build_base() {
-  local applet
+  local applet applets
   unpack_packages
   mkdir -p base/{dev,proc,sys,tmp,run,root,etc/ssl/certs,usr/lib/ssl}
   # Not this machine's bundle, which may hold private authorities.
@@ -75,7 +82,8 @@ build_base() {
   ln -s certs/ca-certificates.crt base/usr/lib/ssl/cert.pem
   rm -rf base/usr/share/{man,lintian,gcc,gdb,ca-certificates,initramfs-tools} base/usr/lib/*/gconv base/usr/sbin/update-ca-*
   find base/usr/share/doc -mindepth 2 -maxdepth 2 ! -name copyright -exec rm -r {} +
-  for applet in $(base/usr/bin/busybox --list); do [ -e "base/usr/bin/$applet" ] || ln -s busybox "base/usr/bin/$applet"; done
+  applets=$(${cross:+"qemu-$machine" -L "$PWD/base"} base/usr/bin/busybox --list)
+  for applet in $applets; do [ -e "base/usr/bin/$applet" ] || ln -s busybox "base/usr/bin/$applet"; done
   ln -s ../run base/var/run
   printf '%s\n' root:x:0:0::/root:/bin/sh cluster:x:10001:10001::/var/lib/cluster:/bin/sh >base/etc/passwd
   printf '%s\n' root:x:0: cluster:x:10001: >base/etc/group
@@ -128,8 +136,8 @@ done
 for compressor in "${compressors[@]}"; do wait "$compressor"; done
 
 # The user is a number, so that Kubernetes can see that it is not root.
-jq -cs --arg version "$version" --argjson epoch "$epoch" '{
-  created: ($epoch | todate), architecture: "amd64", os: "linux", rootfs: { type: "layers", diff_ids: . },
+jq -cs --arg version "$version" --arg arch "$arch" --argjson epoch "$epoch" '{
+  created: ($epoch | todate), architecture: $arch, os: "linux", rootfs: { type: "layers", diff_ids: . },
   history: map({ created: ($epoch | todate), created_by: "packaging/image.sh" }),
   config: {
     User: "10001:10001", Env: ["PATH=/usr/local/bin:/usr/sbin:/usr/bin"], WorkingDir: "/",

@@ -81,7 +81,7 @@ use_packages() {
 
 build_arm64_packages() {
   echo "cluster: building the arm64 packages in artifacts/packages/arm64" >&2
-  packaging/build.sh --arch arm64 --only debian,rpm --out "$packages/arm64" >/dev/null
+  packaging/build.sh --arch arm64 --only debian,rpm,kubernetes --out "$packages/arm64" >/dev/null
   tests/Integration/Arm64/unpack.sh "$packages/arm64"
 }
 

@@ -36,7 +36,13 @@ public sealed class Arm64Tests
         Assert.Equal("arm64\narm64", await RunAsync("for each in *_arm64.deb; do dpkg-deb --field $each Architecture; done"));
         Assert.Equal("aarch64 aarch64", await RunAsync("rpm -qp --queryformat '%{ARCH} ' *.aarch64.rpm"));
         Assert.Contains("NativeAOT.linux-arm64", await RunAsync("cat *_arm64.cdx.json"), StringComparison.Ordinal);
-        Assert.Equal("5", await RunAsync("sha256sum --check SHA256SUMS | grep -cE 'arm64|aarch64'"));
+        Assert.Equal("arm64\nAArch64", await RunAsync("""
+            part() { tar -xOf *_arm64.oci.tar "$(tar -xOf *_arm64.oci.tar manifest.json | jq -r ".[0].$1")"; }
+            part Config | jq -r .architecture
+            mkdir -p image && part 'Layers[0]' | tar -xzC image && part 'Layers[1]' | tar -xzC image
+            readelf -h image/usr/bin/busybox image/usr/local/bin/* | awk '/Machine:/ { print $2 }' | sort -u
+            """));
+        Assert.Equal("6", await RunAsync("sha256sum --check SHA256SUMS | grep -cE 'arm64|aarch64'"));
     }
 
     [Fact]
