@@ -15,7 +15,7 @@ internal static partial class Log
         LogLevel level = input switch
         {
             Input.Refused => LogLevel.Warning,
-            Input.MemberFound => LogLevel.Debug,
+            Input.MemberFound or Input.Lingers => LogLevel.Debug,
             _ => LogLevel.Information,
         };
         Event(logger, level, input.Space, Describe(input));
@@ -62,6 +62,7 @@ internal static partial class Log
         Input.Online => "the kernel asks to join",
         Input.Offline => "the kernel asks to leave",
         Input.Removed => "the kernel has freed it",
+        Input.Lingers wait => $"the kernel waits for its connection to node {wait.Node} to close",
         Input.PeersReached => "the kernel has reached all members",
         Input.PeersStopped => "the wait for the other members to stop is over",
         Input.Joined joined => $"in the group as member {joined.Member.Value}",

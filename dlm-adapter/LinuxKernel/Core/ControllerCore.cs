@@ -21,11 +21,13 @@ internal sealed class ControllerCore
     private readonly KernelEvents _events;
     private readonly Withdrawals _withdrawals;
     private readonly Generations _generations;
+    private readonly Closing _closing;
 
     public ControllerCore(NodeId self, string address, TimeSpan joinTimeout, ControllerMutation mutation = default)
     {
         (_self, _address, _joinTimeout, _mutation) = (self.Value, address, joinTimeout, mutation);
         _comms = new CommsTable(_spaces.Values, _effects);
+        _closing = new Closing(_spaces.Values, _comms);
         _events = new KernelEvents(joinTimeout, _effects, mutation);
         _withdrawals = new Withdrawals(_comms, _effects, mutation);
         _generations = new Generations(_self, _comms, _withdrawals, _effects, mutation);
@@ -40,6 +42,9 @@ internal sealed class ControllerCore
     public bool IsSettled =>
         !_spaces.Values.Any(space =>
             space.Use is KernelUse.Joining or KernelUse.Releasing || space.Stage == GroupStage.Joining || space.IsAbandoned);
+
+    /// <summary>Whether the shell should look for <see cref="Input.Lingers"/>.</summary>
+    public bool MayLinger(MonotonicTime now) => _closing.IsOverdue(now);
 
     /// <summary>The first step. The record and the kernel must have been through the takeover.</summary>
     public IReadOnlyList<Effect> Start(MonotonicTime now, ControllerRecord record, KernelSurvey found)
@@ -131,6 +136,9 @@ internal sealed class ControllerCore
             case Input.Removed:
                 _withdrawals.Vanished(space, space.Use);
                 _events.End(space, KernelUse.None);
+                break;
+            case Input.Lingers wait:
+                _closing.End(wait, now);
                 break;
             case Input.PeersReached:
                 _events.PeersReached(space);
@@ -257,6 +265,7 @@ internal sealed class ControllerCore
             Request(space, now);
         }
 
+        _closing.Advance(now);
         Effect[] all = [.. InOrder(hasChanged)];
         _effects.Clear();
         return all;

@@ -15,6 +15,13 @@ internal abstract record Input(string Space)
     /// <summary>The kernel has freed it.</summary>
     public sealed record Removed(string Space) : Input(Space);
 
+    /// <summary>The kernel can't free its last lock space until a connection has closed.</summary>
+    /// <param name="Space">That lock space.</param>
+    /// <param name="Node">The peer.</param>
+    /// <param name="WasHeard">The peer has acknowledged the close.</param>
+    /// <param name="Incarnation">The one in which the peer is up; null if it is not.</param>
+    public sealed record Lingers(string Space, uint Node, bool WasHeard, ulong? Incarnation = null) : Input(Space);
+
     /// <summary>The positive answer to <see cref="Effect.CheckPeers"/>.</summary>
     public sealed record PeersReached(string Space) : Input(Space);
 

@@ -14,6 +14,9 @@ internal interface IKernel
     /// <summary>Whether what it sends to a peer gets through on no path.</summary>
     bool IsCutFrom(string address);
 
+    /// <summary>The connection that holds up the last release, if any; without the incarnation.</summary>
+    Input.Lingers? FindLingering();
+
     KernelSurvey Survey();
 
     /// <summary>Whether a thread waits for the answer to an event, of whichever lock space; null if that can't be seen.</summary>

@@ -70,6 +70,11 @@ internal sealed class KernelFiles : IKernel
         ? HasSctpPath(peer) == false
         : TcpTable.IsRetransmitting(RecentTcp(), address);
 
+    public Input.Lingers? FindLingering() =>
+        Directory.GetDirectories(Spaces) is [string last] && ProcFs.IsThreadBlockedIn("dlm_midcomms_shutdown") != false
+            ? CommsStates.Awaited(Path.GetFileName(last))
+            : null;
+
     public KernelSurvey Survey()
     {
         // The last lock space stays in sysfs for seconds after its release, while the kernel closes its connections.

@@ -88,6 +88,7 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
                 {
                     reportAt = BootTime.Now + (s_reportInterval * 0.9);
                     Report();
+                    FindLingering();
                 }
 
                 if (core.IsStopping && _isFinishing && core.IsSettled && _inputs.Count == 0)
@@ -113,6 +114,16 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
         }
 
         bool IsCutFrom(string peer) => cuts.TryGetValue(peer, out bool isCut) ? isCut : cuts[peer] = kernel.IsCutFrom(peer);
+    }
+
+    private void FindLingering()
+    {
+        if (core.MayLinger(BootTime.Now) && kernel.FindLingering() is { } wait)
+        {
+            NodeSnapshot? peer = context.Membership.Current.Nodes
+                .FirstOrDefault(node => node.Id.Value == wait.Node && node.State == Membership.NodeLifeState.Up);
+            Post(wait with { Incarnation = peer?.Incarnation.Value });
+        }
     }
 
     private void Step(Input? input)

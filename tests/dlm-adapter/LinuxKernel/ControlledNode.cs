@@ -69,6 +69,8 @@ internal sealed class ControlledNode : IKernel, ISpaceCompanion, IDisposable
 
     bool IKernel.IsCutFrom(string address) => false;
 
+    Input.Lingers? IKernel.FindLingering() => null;
+
     KernelSurvey IKernel.Survey() => _survey;
 
     bool? IKernel.IsCallerWaiting() => false;

@@ -153,6 +153,8 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
 
     public bool IsCutFrom(string address) => false;
 
+    public Input.Lingers? FindLingering() => null;
+
     public bool HasReachedPeers(Effect.CheckPeers check) =>
         Find(check.Space) is { Locking: not Locking.Stopped } space && space.Members.Keys.All(peer => Connect(peer) is not null);
 
