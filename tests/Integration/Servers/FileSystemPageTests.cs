@@ -15,7 +15,7 @@ public sealed class FileSystemPageTests(SharedServers servers)
     {
         string fstab = ManualBlock.In("").Single(block => block.Page == Page).Code;
         await MountAsync(cluster, Lines(1, "gfs2"));
-        await cluster.N1.ExpectAsync(ManualPage.Commands(Page)[4], "n1", "n2");
+        await cluster.N1.ExpectAsync(ManualPage.Commands(Page)[6], "n1", "n2");
         await cluster.N2.RunAsync($"echo '{OnDisk(fstab, "gfs2")}' >> /etc/fstab; echo unsynced > /srv/data/file");
 
         await cluster.N2.RebootAsync();
@@ -32,7 +32,7 @@ public sealed class FileSystemPageTests(SharedServers servers)
     });
 
     [Fact]
-    public Task A_volume_is_active_on_both_nodes_and_exclusive_on_neither() => servers.RunAsync(async cluster =>
+    public Task A_volume_is_shared_and_its_GFS2_is_mounted_at_boot_and_grows() => servers.RunAsync(async cluster =>
     {
         string[] lines = Lines(3, "lvm");
         await OnBothAsync(cluster, $"""
@@ -46,8 +46,25 @@ public sealed class FileSystemPageTests(SharedServers servers)
         await cluster.N1.RunAsync("echo shared | dd of=/dev/vg/data bs=4k conv=sync oflag=direct");
         await cluster.N2.ExpectAsync("dd if=/dev/vg/data bs=4k count=1 iflag=direct | tr -d '\\0'", "^shared\n$");
         await cluster.N2.ExpectAsync("lvchange -aey vg/data 2>&1 || true", "locked by other host");
+        await MountAtBootAndGrowAsync(cluster);
         await StopAsync(cluster);
     });
+
+    private static async Task MountAtBootAndGrowAsync(ServerCluster cluster)
+    {
+        const string Size = "$(df -m --output=size /srv/data | tail -n 1)";
+        string[] mount = ManualPage.Commands(Page)[4].Split('\n', 2), grow = ManualPage.Commands(Page)[5].Split('\n');
+        await MountAsync(cluster, [Lines(1, "lvm")[0], .. mount]);
+
+        await cluster.N2.RebootAsync();
+        await cluster.N2.ExpectAsync($"await mountpoint /srv/data; test {Size} -le 10240; cat /srv/data/file", "shared");
+
+        await cluster.N1.RunAsync(grow[0]);
+        await OnBothAsync(cluster, grow[1]);
+        await cluster.N1.RunAsync(grow[2]);
+        await cluster.N2.RunAsync($"echo 1 > /sys/fs/gfs2/prod:data/statfs_sync; test {Size} -gt 10240; date > /srv/data/more");
+        await OnBothAsync(cluster, "systemctl disable cluster-volume@vg-data; sed -i /gfs2/d /etc/fstab");
+    }
 
     private static string OnDisk(string text, string disk) => text.With("/dev/sdb", ServerFiles.SharedDiskPrefix + disk);
 

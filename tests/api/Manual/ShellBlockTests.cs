@@ -30,7 +30,7 @@ public sealed class ShellBlockTests
         ["InstalledClusterTests"] = "operating/lockd",
         ["RollbackTests"] = "operating/upgrade:5",
         ["WatchdogTests"] = "fencing/watchdog:2",
-        ["FileSystemPageTests"] = "operating/file-systems:5",
+        ["FileSystemPageTests"] = "operating/file-systems:7",
         ["ServiceTests"] = "operating/services:3 operating/shutdown:2",
         ["RecipeTests"] = "operating/recipes:5",
         ["CookBookTests"] = "fencing/cookbook:12",
