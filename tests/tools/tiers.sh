@@ -47,8 +47,9 @@ install_for() {
 images_for() {
   local boots
   boots=$(awk -F'\t' -v part="$1" '!/^#/ && (part == "" || $1 == part) { print $2 }' "$parts_table")
-  if [[ $boots == *guests* ]]; then guests 6.1 6.12 || echo "cluster: the tests in guests are skipped" >&2; fi
-  if [[ $boots == *servers* ]]; then guests 6.1 && servers || echo "cluster: the tests on servers are skipped" >&2; fi
+  if [[ $boots == *guests* ]]; then guests 6.1 6.12 7.3 || echo "cluster: the tests in guests are skipped" >&2; fi
+  if [[ $boots == *servers* ]]; then guests 6.1 && servers 12 || echo "cluster: the tests on servers are skipped" >&2; fi
+  if [[ $boots == *debian13* ]]; then guests 6.12 && servers 13 || echo "cluster: the test on Debian 13 is skipped" >&2; fi
   if [[ $boots == *workers* ]]; then workers || echo "cluster: the tests under kubelets are skipped" >&2; fi
 }
 

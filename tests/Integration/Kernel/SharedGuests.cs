@@ -25,7 +25,8 @@ public sealed class SharedGuests : IAsyncDisposable
     internal async Task RunAsync(Func<RunningGuests, Guest, Guest, Guest, Task> test, params string[] fenced)
     {
         IReadOnlyList<string> kernels = KernelSettings.Kernels;
-        RunningGuests running = _running ??= await RunningGuests.StartAsync([kernels[0], kernels[^1], kernels[^1]]);
+        RunningGuests running =
+            _running ??= await RunningGuests.StartAsync([kernels[0], kernels[kernels.Count / 2], kernels[^1]]);
         try
         {
             await running.WithLogsAsync(async () =>

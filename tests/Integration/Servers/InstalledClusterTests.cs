@@ -9,21 +9,8 @@ namespace Cluster.Integration.Tests.Servers;
 public sealed class InstalledClusterTests(SharedServers servers)
 {
     [Fact]
-    public Task A_hung_server_is_switched_off_before_its_lock_passes_on_and_joins_again() => servers.RunAsync(
-        async cluster =>
-        {
-            LockWriters writers = await LockWriters.StartAsync(cluster, cluster.N2);
-
-            cluster.N2.Power.Hang();
-
-            await writers.WritesAsync(cluster.N1);
-            Assert.Contains("off", cluster.N2.Power.Done);
-            Assert.Equal(Evidence.ObservedOff, (await cluster.FencesAsync()).Last(each => each.Kind != FenceKind.On).Evidence);
-            await LockWriters.StopAsync(cluster.N1);
-            await cluster.N2.NextBootAsync();
-            await cluster.N2.RunAsync("await command clusterctl lock writer -- true");
-        },
-        fenced: "n2");
+    public Task A_hung_server_is_switched_off_before_its_lock_passes_on_and_joins_again() =>
+        servers.RunAsync(FailOverAsync, fenced: "n2");
 
     [Fact]
     public Task A_restart_of_lockd_keeps_a_lock_and_a_stop_passes_it_on() => servers.RunAsync(async cluster =>
@@ -64,4 +51,18 @@ public sealed class InstalledClusterTests(SharedServers servers)
         Assert.Equal(before.Incarnation, (await cluster.NodeAsync(cluster.N3)).Incarnation);
         await Task.WhenAll(LockWriters.StopAsync(cluster.N3), LockWriters.StopAsync(cluster.N1));
     });
+
+    internal static async Task FailOverAsync(ServerCluster cluster)
+    {
+        LockWriters writers = await LockWriters.StartAsync(cluster, cluster.N2);
+
+        cluster.N2.Power.Hang();
+
+        await writers.WritesAsync(cluster.N1);
+        Assert.Contains("off", cluster.N2.Power.Done);
+        Assert.Equal(Evidence.ObservedOff, (await cluster.FencesAsync()).Last(each => each.Kind != FenceKind.On).Evidence);
+        await LockWriters.StopAsync(cluster.N1);
+        await cluster.N2.NextBootAsync();
+        await cluster.N2.RunAsync("await command clusterctl lock writer -- true");
+    }
 }

@@ -22,14 +22,6 @@ internal static class ServerFiles
     public static IReadOnlyList<(string Name, long MiB)> SharedDisks { get; } =
         [("A", 1), ("B", 1), ("C", 1), ("gfs2", 256), ("ocfs2", 256), ("ext4", 512), ("lvm", 11 << 10)];
 
-    public static string Disk => Path.Combine(GuestImage.Folder, "server", "disk.img");
-
-    /// <summary>Null if the guests can boot; else what is missing, and how to get it.</summary>
-    public static string? Missing =>
-        GuestImage.Missing("6.1") ?? (File.Exists(Path.Combine(GuestImage.Folder, "server.stamp"))
-            ? null
-            : $"{GuestImage.Folder} lacks the servers' image; './cluster guests' builds it, as root");
-
     public static string ContainerScript => Path.Combine(RepositoryLayout.Root, "tests/Integration/Servers/server-container.sh");
 
     /// <summary>Like <see cref="Boot"/>, on this machine's kernel.</summary>
@@ -41,7 +33,7 @@ internal static class ServerFiles
         """;
 
     /// <summary>The script that the power switch runs in the server's folder. A reboot or a reset stays in its process.</summary>
-    public static string Boot(Server server, Guid machine, string networkNamespace)
+    public static string Boot(ServerImage image, Server server, Guid machine, string networkNamespace)
     {
         // The host's page cache plays the disk: all guests see a write once it is acknowledged, and it survives their power.
         const string Drive = "if=none,format=raw,cache=unsafe,file.locking=off";
@@ -52,7 +44,7 @@ internal static class ServerFiles
             echo $$ > pgid.new && mv pgid.new pgid
             exec nsenter --net='{networkNamespace}' qemu-system-x86_64 \
               -accel tcg -cpu Westmere -m 768 -uuid {machine} -nodefaults -display none -serial stdio \
-              -kernel '{GuestImage.Folder}/6.1/vmlinux' -initrd '{GuestImage.Folder}/server/initrd' \
+              -kernel '{GuestImage.Folder}/{image.Kernel}/vmlinux' -initrd '{image.Folder}/initrd' \
               -append 'NODE={server.Number} systemd.hostname={server.Name} systemd.machine_id={machine:N} {KernelOptions}' \
               -netdev tap,id=net,ifname={server.Name},script=no,downscript=no \
               -device virtio-net-pci,netdev=net,romfile=,mac=52:54:00:00:00:{server.Number:x2} \

@@ -23,6 +23,7 @@ internal sealed class ServerRoom : IAsyncDisposable
     private readonly long _start = Stopwatch.GetTimestamp();
     private readonly NetworkNamespace _network = NetworkNamespace.Create("servers");
     private readonly List<IpmiSimProcess> _bmcs = [];
+    private ServerImage _image = ServerImage.Debian12;
     private bool _hasContainers;
 
     private ServerRoom(int count) => Servers = [.. Enumerable.Range(1, count).Select(number => new Server(this, number))];
@@ -33,9 +34,9 @@ internal sealed class ServerRoom : IAsyncDisposable
     public string Folder { get; } = NamespaceLeftovers.MakeFolder();
 
     /// <summary>Skips the test on a machine that can't run the guests.</summary>
-    public static void Require()
+    public static void Require(ServerImage? image = null)
     {
-        string? missing = ServerFiles.Missing ?? NamespaceNetwork.Missing;
+        string? missing = (image ?? ServerImage.Debian12).Missing ?? NamespaceNetwork.Missing;
         Assert.SkipWhen(missing is not null, missing ?? "");
         Assert.SkipUnless(Programs.Installed(s_programs), Programs.Missing(s_programs));
         Assert.SkipUnless(File.Exists("/dev/net/tun"), "this machine has no /dev/net/tun");
@@ -44,12 +45,13 @@ internal sealed class ServerRoom : IAsyncDisposable
     /// <summary>Switches the guests on. <see cref="Server.NextBootAsync"/> waits for each.</summary>
     /// <param name="count">How many.</param>
     /// <param name="inContainers">Many times faster, but without a watchdog, shared disks or a reboot from within.</param>
-    public static async Task<ServerRoom> StartAsync(int count, bool inContainers = false)
+    /// <param name="image">Debian 12 if null.</param>
+    public static async Task<ServerRoom> StartAsync(int count, bool inContainers = false, ServerImage? image = null)
     {
-        Require();
+        Require(image);
         Assert.SkipWhen(inContainers && !Programs.Installed("systemd-nspawn"), Programs.Missing("systemd-nspawn"));
         NamespaceLeftovers.Remove();
-        ServerRoom room = new(count) { _hasContainers = inContainers };
+        ServerRoom room = new(count) { _hasContainers = inContainers, _image = image ?? ServerImage.Debian12 };
         try
         {
             await room.BuildAsync();
@@ -163,7 +165,7 @@ internal sealed class ServerRoom : IAsyncDisposable
         await RunAsync($"""
             install -D '{RepositoryLayout.Root}/api/DevCluster/power-switch.sh' {server.Name}/power-switch
             printf 'Host {server.Name}\n  HostName 10.0.0.{server.Number}\n' >> ssh_config
-            cp --sparse=always '{ServerFiles.Disk}' {server.Name}/disk.img
+            cp --sparse=always '{_image.Folder}/disk.img' {server.Name}/disk.img
             """);
         if (_hasContainers)
         {
@@ -172,7 +174,7 @@ internal sealed class ServerRoom : IAsyncDisposable
         else
         {
             _network.Ip($"tuntap add {server.Name} mode tap", $"link set {server.Name} master switch up");
-            ExecutableFile.Write(Path.Combine(server.Folder, "boot"), ServerFiles.Boot(server, machine, _network.Path));
+            ExecutableFile.Write(Path.Combine(server.Folder, "boot"), ServerFiles.Boot(_image, server, machine, _network.Path));
         }
 
         IpmiSimOptions options = new()

@@ -11,6 +11,8 @@ public sealed class SharedServers(DebianPackage package) : IAsyncDisposable
 {
     private ServerCluster? _cluster;
 
+    internal ServerImage Image { get; init; } = ServerImage.Debian12;
+
     public async ValueTask DisposeAsync()
     {
         if (_cluster is { } cluster)
@@ -43,9 +45,9 @@ public sealed class SharedServers(DebianPackage package) : IAsyncDisposable
 
     private async Task<ServerCluster> InstallAsync()
     {
-        ServerRoom.Require();
+        ServerRoom.Require(Image);
         string file = await PackageAsync();
-        _cluster = new(await ServerRoom.StartAsync(3));
+        _cluster = new(await ServerRoom.StartAsync(3, image: Image));
         await _cluster.InstallAsync(file);
         return _cluster;
     }

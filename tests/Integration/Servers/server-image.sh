@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Builds an installed Debian 12 with systemd and sshd: server-image.sh DIR. It needs root, and the kernel 6.1 that
-# guest-image.sh has left in DIR. An image that is up to date is kept.
+# Builds an installed Debian with systemd and sshd: server-image.sh DIR [12|13]. It needs root, and the kernel 6.1 or 6.12 that
+# guest-image.sh has left in DIR. An image that is up to date is kept. Debian 13's goes to DIR/server-13.
 #   DIR/server/disk.img   the root file system, with an apt repository of the packages that the manual installs
 #   DIR/server/initrd     sets up the network, mounts the test's folder at /host, and starts systemd
 set -euo pipefail
-[[ $# -eq 1 && -n $1 ]] || { echo "usage: server-image.sh DIR" >&2; exit 2; }
+[[ $# == [12] && -n $1 && ${2:-12} == 1[23] ]] || { echo "usage: server-image.sh DIR [12|13]" >&2; exit 2; }
 export PATH=$PATH:/usr/sbin:/sbin LC_ALL=C
 umask 022
 
@@ -14,6 +14,11 @@ installed+=,resource-agents,postgresql-15,e2fsprogs,iproute2,psmisc,nfs-kernel-s
 # For SCSI reservations. Their test starts the daemons.
 installed+=,open-iscsi,multipath-tools,sg3-utils
 offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6 resource-agents haproxy nginx)
+suite=bookworm kernel=6.1 image=server
+if [ "${2:-}" = 13 ]; then
+  suite=trixie kernel=6.12 image=server-13 installed=systemd-sysv,udev,dbus,kmod,openssh-server,procps offered=(psmisc)
+fi
+guests=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../tools/Support/Guests")
 
 fail() {
   echo "cluster: can't build the servers' image: $1" >&2
@@ -26,6 +31,7 @@ install_debian() {
   # shellcheck disable=SC2016 # apt expands these
   apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian' |
     sort -u | grep ' bookworm' >"$work/sources.list" || fail "apt has no lists of Debian 12; run 'apt-get update' on Debian 12"
+  [ "$suite" = bookworm ] || "$guests/debian-13.sh" >"$work/sources.list"
   apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' >"$work/apt.conf" || true
   mmdebstrap --mode=root --variant=apt --include="$installed" --aptopt="$work/apt.conf" \
     --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*' \
@@ -33,7 +39,7 @@ install_debian() {
     --customize-hook="mkdir -p \"\$1/srv/packages/partial\"" \
     --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -y --download-only --reinstall --install-recommends \
       -o Dir::Cache::Archives=\"\$1/srv/packages\" ${offered[*]}" \
-    bookworm "$root" "$work/sources.list" </dev/null >"$work/log" 2>&1 || fail "mmdebstrap failed: $(tail "$work/log")"
+    "$suite" "$root" "$work/sources.list" </dev/null >"$work/log" 2>&1 || fail "mmdebstrap failed: $(tail "$work/log")"
   rm -f "$root"/etc/apt/{apt.conf.d/*mmdebstrap,sources.list.d/*} "$root"/etc/dpkg/dpkg.cfg.d/*mmdebstrap
 }
 
@@ -54,7 +60,7 @@ offer_packages() {
 
 configure() {
   local unit
-  cp -r 6.1/lib/modules "$root/usr/lib/"
+  cp -r "$kernel/lib/modules" "$root/usr/lib/"
   mkdir "$root/host"
   : >"$root/etc/resolv.conf"
   : >"$root/etc/machine-id"
@@ -86,30 +92,30 @@ mount --move /dev /root/dev
 exec switch_root /root /sbin/init
 INIT
   chmod 755 "$work/init"
-  cp 6.1/initrd server/initrd
-  truncate -s %512 server/initrd
-  (cd "$work" && echo init | ../../root/bin/busybox cpio -o -H newc 2>/dev/null) >>server/initrd
+  cp "$kernel/initrd" "$image/initrd"
+  truncate -s %512 "$image/initrd"
+  (cd "$work" && echo init | ../../root/bin/busybox cpio -o -H newc 2>/dev/null) >>"$image/initrd"
 }
 
 script=$(sha256sum <"${BASH_SOURCE[0]}")
-[ -e "$1/kernel-6.1.stamp" ] || fail "$1 lacks the kernel 6.1; './cluster guests' builds both"
+[ -e "$1/kernel-$kernel.stamp" ] || fail "$1 lacks the kernel $kernel; './cluster guests' builds both"
 cd "$1"
 exec 9>lock
 flock 9
-stamp=$({ echo "$script" && cat kernel-6.1.stamp && ls 6.1/lib/modules; } | sha256sum)
-[ "$(cat server.stamp 2>/dev/null)" != "$stamp" ] || exit 0
+stamp=$({ echo "$script" && cat "kernel-$kernel.stamp" && ls "$kernel/lib/modules"; } | sha256sum)
+[ "$(cat "$image.stamp" 2>/dev/null)" != "$stamp" ] || exit 0
 [ "$(id -u)" -eq 0 ] || fail "only root can"
 command -v mmdebstrap >/dev/null || fail "mmdebstrap is not installed"
 
-echo "cluster: installing the servers' Debian in $PWD/server" >&2
-work=$PWD/server/work root=$PWD/server/work/root
+echo "cluster: installing the servers' Debian in $PWD/$image" >&2
+work=$PWD/$image/work root=$PWD/$image/work/root
 # An interrupted mmdebstrap may have left mounts.
-rm -rf --one-file-system server.stamp server
+rm -rf --one-file-system "$image.stamp" "$image"
 mkdir -p "$work"
 trap 'rm -rf --one-file-system "$work"' EXIT
 install_debian
 offer_packages
 configure
 write_initrd
-mke2fs -q -t ext4 -E lazy_itable_init=0 -d "$root" server/disk.img 2G >/dev/null
-echo "$stamp" >server.stamp
+mke2fs -q -t ext4 -E lazy_itable_init=0 -d "$root" "$image/disk.img" 2G >/dev/null
+echo "$stamp" >"$image.stamp"

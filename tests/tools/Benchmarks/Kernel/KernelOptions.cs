@@ -19,7 +19,7 @@ internal sealed record KernelOptions
           --json FILE       write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
           --quick           one kill, and three seconds for each rate; the numbers mean little
           --only SYSTEM     cluster or corosync
-          --kernel VERSION  6.1 (default) or 6.12
+          --kernel VERSION  6.1 (default), 6.12 or 7.3
           --timing PROFILE  lan (default), fast or wan; or a YAML map, as for `timing` in clusterd.yaml
           --kills N         kills of each system (default 3)
           --seconds N       how long each rate is measured (default 10)

@@ -15,8 +15,8 @@ public static class GuestImage
     /// <summary>The guests' root file system, as a folder on this machine.</summary>
     public static string Root => Path.Combine(Folder, "root");
 
-    /// <summary>The kernel series that Debian 12 offers.</summary>
-    public static IReadOnlyList<string> Kernels => GuestLimits.Kernels;
+    /// <summary>The kernel series that Debian 12 offers, and the newest of Debian 13's backports.</summary>
+    public static IReadOnlyList<string> Kernels { get; } = [.. GuestLimits.Kernels, "7.3"];
 
     /// <summary>Null if guests can boot these kernels; else what is missing, and how to get it.</summary>
     public static string? Missing(params string[] kernels)

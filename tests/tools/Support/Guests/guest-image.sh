@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds what guests boot from: guest-image.sh DIR KERNEL... [worker] (6.1, 6.12). What is up to date is kept.
-# Debian 12's packages are downloaded and unpacked in DIR, never installed: no maintainer script runs, and no root is needed.
+# Builds what guests boot from: guest-image.sh DIR KERNEL... [worker] (6.1, 6.12, 7.3). What is up to date is kept.
+# Debian's packages are downloaded and unpacked in DIR, never installed: no maintainer script runs, and no root is needed.
 #   DIR/root, DIR/root.img   the tools, as a folder and as a disk
 #   DIR/KERNEL               vmlinux, initrd and the modules
 #   DIR/worker               containerd and what else a Kubernetes worker needs beside its kubelet
@@ -8,7 +8,8 @@
 set -euo pipefail
 [[ $# -ge 2 && -n $1 ]] || { echo "usage: guest-image.sh DIR KERNEL..." >&2; exit 2; }
 export PATH=$PATH:/usr/sbin:/sbin LC_ALL=C
-packaged=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../../../packaging/kernel")
+here=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
+packaged=$(realpath "$here/../../../../packaging/kernel")
 mkdir -p "$1/debs"
 cd "$1"
 shift
@@ -16,7 +17,7 @@ shift
 tools=(bash dash coreutils util-linux mount procps grep sed findutils diffutils libc-bin base-passwd busybox-static perl-base
   python3 curl socat psmisc strace kmod iproute2 udev systemd libssl3 ipmitool stress-ng
   gfs2-utils ocfs2-tools lvm2 lvm2-lockd mdadm libdlm-dev corosync dlm-controld)
-boot_modules=(virtio_pci virtio_blk virtio_net virtio_console 9pnet_virtio 9p crc32c_generic ext4 overlay configfs dlm)
+boot_modules=(virtio_pci virtio_blk virtio_net virtio_console 9pnet_virtio 9p crypto-crc32c ext4 overlay configfs dlm)
 module_folders=(fs/{dlm,gfs2,ocfs2,configfs,quota,ext4,jbd2,'mbcache.*',overlayfs,9p,netfs,fscache} net/{9p,core}
   net/{sctp,'ipv4/udp_tunnel.*','ipv6/ip6_udp_tunnel.*'} fs/{nfs,nfsd,nfs_common,lockd} net/{sunrpc,dns_resolver}
   block drivers/target drivers/scsi/{'scsi_*','sd_mod.*','sg.*','iscsi_tcp.*','libiscsi*',device_handler}
@@ -84,18 +85,34 @@ decompress_kernel() {
   if [ "$(od -An -tx1 -N 1 payload)" = ' fd' ]; then xz -dc payload; else zstd -dc payload; fi
 }
 
-build_kernel() {
-  local kernel=$1 package release deb module
+# With lists of its own, so that this machine's apt never sees Debian 13.
+use_backports() {
+  mkdir -p backports/lists/partial
+  "$here/debian-13.sh" | grep backports >backports/sources.list
+  export APT_CONFIG=$PWD/backports/apt.conf
+  cat >"$APT_CONFIG" <<END
+Dir::Etc { SourceList "$PWD/backports/sources.list"; SourceParts "-"; };
+Dir::State { Lists "$PWD/backports/lists"; status "/dev/null"; };
+Dir::Cache "$PWD/backports";
+END
+  apt-get update -qq -o APT::Sandbox::User="$(id -un)" || fail "apt can't read Debian 13's backports"
+}
+
+build_kernel() (
+  local kernel=$1 package release debs deb module
+  [[ $kernel == 6.* ]] || use_backports
   package=$(apt-cache pkgnames "linux-image-$kernel." | grep -E '[0-9]-amd64$' | sort -V | tail -n 1) ||
-    fail "apt offers no kernel $kernel; it needs the sources of Debian 12, with its security suite"
+    fail "apt offers no kernel $kernel; 6.x needs Debian 12's security suite, and later ones Debian 13's backports"
   release=${package#linux-image-}
-  deb=$(download "$package")
+  if [[ $kernel == 6.* ]]; then debs=$(download "$package"); else debs=$(download linux-{base,binary,modules}-"$release"); fi
   rm -rf "$kernel" && mkdir -p "$kernel"/initrd.d/{bin,dev,modules,lower,upper,root}
-  dpkg-deb --fsys-tarfile "$deb" | tar -x -C "$kernel" --wildcards --transform 's|^\./usr/|./|' './boot/vmlinuz-*' \
-    "*/$release/modules.*" "${module_folders[@]/#/*/$release/kernel/}" 2>&1 | grep -v 'Not found in archive\|Exiting' >&2 || true
+  for deb in $debs; do
+    dpkg-deb --fsys-tarfile "$deb" | tar -x -C "$kernel" --wildcards --transform 's|^\./usr/|./|' '*/vmlinuz*' \
+      "*/$release/modules.*" "${module_folders[@]/#/*/$release/kernel/}" 2>&1 | grep -v 'Not found in\|Exiting' >&2 || true
+  done
   find "$kernel/lib" -name '*.ko.xz' -exec xz -d {} +
   kmod depmod -b "$kernel" "$release"
-  decompress_kernel "$kernel/boot/vmlinuz-$release" >"$kernel/vmlinux"
+  decompress_kernel "$(find "$kernel" -type f -name 'vmlinuz*' -print -quit)" >"$kernel/vmlinux"
 
   cp root/bin/busybox "$kernel/initrd.d/bin/"
   kmod modprobe -C /dev/null -d "$PWD/$kernel" -S "$release" -a --show-depends "${boot_modules[@]}" |
@@ -121,7 +138,7 @@ INIT
   chmod 755 "$kernel/initrd.d/init"
   (cd "$kernel/initrd.d" && find . | bin/busybox cpio -o -H newc -R 0:0 2>/dev/null) >"$kernel/initrd"
   rm -rf "${kernel:?}"/{initrd.d,boot}
-}
+)
 
 build_worker() {
   local debs deb tool layer
