@@ -46,6 +46,15 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
         },
         powerCycles: Rounds);
 
+    [Fact]
+    public Task A_CSI_volume_is_detached_after_the_power_off_and_follows_its_pod() => workers.RunAsync(
+        (release, guests) =>
+        {
+            CsiDriver driver = new(guests);
+            return driver.ServeAsync(() => MoveVolumeAsync(release, driver), Cancellation);
+        },
+        powerCycles: 1);
+
     /// <summary>A hung guest can't write. This one does until its power is off, so an early release would overlap.</summary>
     [Fact]
     public Task A_partitioned_worker_keeps_writing_but_never_beside_its_replacement() => workers.RunAsync(
@@ -126,6 +135,28 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
         release.WriteValues(guests.Workers);
         await release.HelmAsync("rollback");
     });
+
+    private static async Task MoveVolumeAsync(ChartRelease release, CsiDriver driver)
+    {
+        KubeGuests guests = release.Guests;
+        StatefulWriter writer = new(guests, "mover", CsiDriver.Volume);
+        Guest worker = guests.Beside(await release.LeaderAsync(Cancellation));
+        await writer.RunOnAsync(worker, Cancellation);
+        FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
+
+        worker.Power.Hang();
+        Assert.True(await watch.RunAsync(GuestWait.Deadline, Cancellation), "the failover did not end");
+
+        Assert.Empty(watch.Faults);
+        Assert.Equal(
+            $"attach {worker.Name}, detach {worker.Name} after off, attach {writer.Log.LastWorker}",
+            string.Join(", ", driver.Steps));
+
+        // Without the taint, Kubernetes waits six minutes before it detaches.
+        Assert.InRange((watch.Steps[FailoverStep.Writing] - watch.Steps[FailoverStep.PoweredOff]).TotalSeconds, 0, 90);
+        await guests.KubectlAsync("delete statefulset mover");
+        await GuestWait.UntilAsync(() => driver.Steps.Count == 4, () => "the last detach", Cancellation);
+    }
 
     private static bool HasFailed(JsonNode operation) =>
         operation.Text("closedAt") == "" && operation.Each("attempts").Any(attempt => attempt.Text("failure") != "");

@@ -112,6 +112,15 @@ public class KubeServer : IAsyncDisposable
     public async Task<JsonNode[]> ListAsync(string path) =>
         [.. JsonNode.Parse(await _http.GetStringAsync(new Uri(path, UriKind.Relative)))!["items"]!.AsArray().OfType<JsonNode>()];
 
+    /// <summary>Applies a JSON merge patch.</summary>
+    public async Task PatchAsync(string path, string patch)
+    {
+        using StringContent content = new(patch);
+        content.Headers.ContentType = new("application/merge-patch+json");
+        using HttpResponseMessage answer = await _http.PatchAsync(new Uri(path, UriKind.Relative), content);
+        answer.EnsureSuccessStatusCode();
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

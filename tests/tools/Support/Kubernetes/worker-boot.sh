@@ -61,3 +61,7 @@ for image in /var/lib/worker/images/*.tar; do
 done
 service kubelet "kubelet --config /etc/kubelet.yaml --kubeconfig /host/kubeconfig \
   --housekeeping-interval 1m --node-ip 10.77.0.$NODE_ID"
+
+# CsiDriver puts the program there.
+echo 'PYTHONPATH=/var/lib/worker/python exec python3 /host/csi-node.py' >"/host/$NODE/services/csi"
+[ ! -e /host/csi-node.py ] || svc start csi
