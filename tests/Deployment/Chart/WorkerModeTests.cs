@@ -12,6 +12,7 @@ public sealed class WorkerModeTests
     [Theory]
     [InlineData("defaults.yaml")]
     [InlineData("everything.yaml")]
+    [InlineData("../ecosystem/fencers.yaml")]
     public async Task The_daemon_accepts_its_arguments_and_the_common_file(string values)
     {
         ManifestSet set = await WorkerChart.RenderAsync(values);

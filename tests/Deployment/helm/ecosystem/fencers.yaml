@@ -1,6 +1,10 @@
 mode: workers
 workers: { fencers: [a, b, c, d] }
-fencing: { secretName: passwords-of-bmcs }
+fencing:
+  secretName: passwords-of-bmcs
+  devices:
+    - { name: bmc-a, agent: ipmi, targets: [a],
+        parameters: { address: 127.0.0.1, user: fence, password: "file:/etc/cluster/secrets/only-on-fencers" } }
 enabled: true
 podSecurityContext: { seLinuxOptions: { type: spc_t } }
 securityContext: { appArmorProfile: { type: RuntimeDefault } }
