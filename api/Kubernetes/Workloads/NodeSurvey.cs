@@ -234,7 +234,17 @@ internal sealed partial class NodeSurvey(
                 Who = FenceOperation.ByNotReadyLimit,
                 Reason = open.Reason,
             };
-            Command command = worker.HeldFence == 0 ? new() { FenceOpen = open } : new() { FenceOverride = lift };
+            NodeDown down = new()
+            {
+                Node = worker.Id,
+                Incarnation = worker.Incarnation,
+                FenceKind = kind,
+                Reason = open.Reason,
+                BetweenPods = true,
+            };
+            Command command = worker.IsBetweenPods ? new Command { NodeDown = down }
+                : worker.HeldFence == 0 ? new Command { FenceOpen = open }
+                : new Command { FenceOverride = lift };
             CommandOutcome? outcome = await context.SubmitAsync(command, cancellation).ConfigureAwait(false);
             detail = outcome is { Accepted: false } refusal ? refusal.Detail : "its fencing was requested";
         }

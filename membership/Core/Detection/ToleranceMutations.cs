@@ -37,6 +37,15 @@ public enum ToleranceMutations : long
     /// <summary>As a new leader, fence a node before its kubelet could answer (breaks L5).</summary>
     RushUnaskedKubelet = 1L << 10,
 
+    /// <summary>Declare an incarnation down that has left (breaks S5).</summary>
+    EndLeftIncarnationAgain = 1L << 11,
+
+    /// <summary>Fence a worker that has left without announcing a next pod (breaks L5).</summary>
+    FenceAnyLeftWorker = 1L << 12,
+
+    /// <summary>Never fence a worker that fails between two pods (breaks L2).</summary>
+    IgnoreMissingPod = 1L << 13,
+
     /// <summary>End the wait on an "off" that its device has not earned (breaks L5).</summary>
     EndWaitOnUnearnedOff = 1L << 16,
 

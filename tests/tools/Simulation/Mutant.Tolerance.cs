@@ -49,6 +49,18 @@ internal sealed partial record Mutant
         {
             Tolerance = ToleranceMutations.RushUnaskedKubelet,
         }.In(Disturbance.PodGone),
+        new Mutant("left-worker-ends-twice", "S5", "declares an incarnation down that has left")
+        {
+            Tolerance = ToleranceMutations.EndLeftIncarnationAgain,
+        }.In(Disturbance.Rollout),
+        new Mutant("left-worker-fenced", "L5", "fences a worker that has announced no next pod")
+        {
+            Tolerance = ToleranceMutations.FenceAnyLeftWorker,
+        }.In(Disturbance.Rollout),
+        new Mutant("left-worker-forgotten", "L2", "never fences a worker that fails between two pods")
+        {
+            Tolerance = ToleranceMutations.IgnoreMissingPod,
+        }.In(Disturbance.Rollout),
         new Mutant("flapping-tolerated", "L2", "gives a flapping node the whole tolerance each time")
         {
             Tolerance = ToleranceMutations.TolerateFlapping,

@@ -64,14 +64,6 @@ internal sealed class FenceRequests(
             return runningFences.Request(cause, node, open);
         }
 
-        if (cause == FenceCause.NotReady && node.IsBetweenPods && context.FeatureLevel >= FeatureLevels.Rollouts
-            && !context.IsFromBefore(node))
-        {
-            // It has no lease and holds nothing. As for any silent node, its kubelet and the window can hold the operation.
-            lifecycle.MarkDown(node, open.Reason, 0);
-            return context.Accepted(ledger.Open(node, open.Kind, open.Reason, FenceOperation.ByCluster, "").Id.Value);
-        }
-
         GateVerdict verdict = gate.Judge(cause, node);
         if (verdict.Hold == HoldCause.Maintenance
             && open.Requester == FenceOperation.ByCluster

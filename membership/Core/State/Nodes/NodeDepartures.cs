@@ -24,7 +24,16 @@ internal sealed class NodeDepartures(
             return nodes.RefuseUnknown(down.Node);
         }
 
-        if (node.Incarnation.Value != down.Incarnation || node.State != NodeLifeState.Up)
+        if (down.BetweenPods && context.FeatureLevel >= FeatureLevels.Rollouts)
+        {
+            if (node.Incarnation.Value != down.Incarnation || !AwaitsNextPod(node))
+            {
+                return context.Refused(OutcomeCode.Stale, $"{node.Name} is not waiting for its daemon's next pod");
+            }
+
+            lifecycle.BeginForMissingPod(node);
+        }
+        else if (node.Incarnation.Value != down.Incarnation || node.State != NodeLifeState.Up)
         {
             return context.Refused(OutcomeCode.Stale, $"incarnation {down.Incarnation} of {node.Name} is no longer up");
         }
@@ -165,5 +174,23 @@ internal sealed class NodeDepartures(
         {
             generations.ClearDepartedOf(node, Evidence.ObservedOff);
         }
+    }
+
+    /// <summary>A machine that an operator has confirmed as stopped must not be powered on by a fence.</summary>
+    private bool AwaitsNextPod(NodeRecord node)
+    {
+        bool isBetweenPods = node.IsBetweenPods;
+        if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.FenceAnyLeftWorker))
+        {
+            isBetweenPods = node.State == NodeLifeState.Left;
+        }
+
+        if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.IgnoreMissingPod))
+        {
+            isBetweenPods = false;
+        }
+
+        return isBetweenPods && !context.IsFromBefore(node)
+            && !ledger.All.Any(each => each.Node == node.Id && each.Incarnation == node.Incarnation && each.Release is not null);
     }
 }

@@ -39,21 +39,30 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
         node.ConfirmedBy = "";
         node.ConfirmedFrom = "";
         node.ChangedAtUnixMs = context.AtUnixMs;
-        context.BeginEpoch();
-        context.Emit(new ClusterEvent
-        {
-            NodeUp = new NodeUpEvent
-            {
-                Node = node.Id.Value,
-                Name = node.Name,
-                Incarnation = node.Incarnation.Value,
-                ApiUrl = node.ApiUrl,
-            },
-        });
+        EmitUp(node);
         if (node.IsDraining != wasDraining)
         {
             nodes.EmitChanged(node, "cluster");
         }
+    }
+
+    /// <summary>
+    /// Begins the incarnation of a pod that never came, in the same boot. The caller declares it down at once, because the one
+    /// that has left can't end again (S5).
+    /// </summary>
+    public void BeginForMissingPod(NodeRecord node)
+    {
+        node.State = NodeLifeState.Up;
+        if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.EndLeftIncarnationAgain))
+        {
+            return;
+        }
+
+        node.Incarnation = new Incarnation(context.Index.Value);
+        (node.Resumptions, node.RestartIndex, node.RestartGrace) = (0, 0, TimeSpan.Zero);
+        node.StopSign = null;
+        node.HandsVoteOver = false;
+        EmitUp(node);
     }
 
     public void MarkLeft(NodeRecord node)
@@ -73,7 +82,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
 
     public void MarkDown(NodeRecord node, string reason, long silentMs)
     {
-        Invariant.Check(node.State == NodeLifeState.Up || node.IsBetweenPods, "only a node that should run goes down");
+        Invariant.Check(node.State == NodeLifeState.Up, "only a node that is up goes down");
         node.State = NodeLifeState.Down;
         node.ClearSuspicion();
         node.Successor = null;
@@ -120,6 +129,21 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
             },
         });
         generations.ClearDepartedOf(node, node.Evidence, evidence);
+    }
+
+    private void EmitUp(NodeRecord node)
+    {
+        context.BeginEpoch();
+        context.Emit(new ClusterEvent
+        {
+            NodeUp = new NodeUpEvent
+            {
+                Node = node.Id.Value,
+                Name = node.Name,
+                Incarnation = node.Incarnation.Value,
+                ApiUrl = node.ApiUrl,
+            },
+        });
     }
 
     /// <summary>Records the joining machine. What devices have shown about another machine does not hold for this one.</summary>

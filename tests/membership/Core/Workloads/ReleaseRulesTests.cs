@@ -91,20 +91,44 @@ public sealed class ReleaseRulesTests
     [InlineData("other", 0u, false, NodeLifeState.Left)]
     public void A_node_that_has_left_is_fenced_only_between_two_pods(string label, uint age, bool drains, NodeLifeState after)
     {
-        ulong incarnation = _driver.Life(3);
-        WorkloadDeclare declare = new() { Node = 3, Incarnation = incarnation, HasWorkload = true, Kubelet = "192.0.2.3:1" };
-        _driver.Apply(new Command { WorkloadDeclare = declare });
-        NodeConfigure change = new() { Node = 3, Who = "ann", Draining = drains, SetLabels = true };
-        change.Labels.Add(new Label { Key = label, Value = $"{incarnation - age}" });
-        _driver.Apply(new Command { NodeConfigure = change });
+        Command missing = AnnouncePod(label, age, drains);
         _driver.Leave(3);
 
-        FenceOpen open = new() { Node = 3, Kind = FenceKind.Reboot, Reason = "silent", Requester = "cluster", Limited = true };
-        _driver.Apply(new Command { FenceOpen = open });
+        _driver.Apply(missing);
 
         Assert.Equal(after, State.FindNode("n3")!.State);
         Assert.Equal(after == NodeLifeState.Down, State.OpenOperations.Any(each => !each.IsAskedFor));
         Assert.Empty(State.Releases);
+    }
+
+    [Fact]
+    public void A_missing_pod_is_an_incarnation_of_its_own_whose_boot_is_released()
+    {
+        Command missing = AnnouncePod();
+        _driver.Leave(3);
+        _driver.TakeEvents();
+
+        _driver.Apply(missing);
+
+        ulong next = _driver.Life(3);
+        Assert.True(next > missing.NodeDown.Incarnation);
+        Assert.Equal([$"up n3 i{next}", $"down n3 i{next}"], _driver.TakeEvents().Take(2));
+        Assert.False(_driver.Apply(missing).Accepted);
+        _driver.Confirm(3);
+        Assert.True(Assert.Single(State.Releases).Release is { IsOwed: true, BootId: "b1" });
+    }
+
+    [Fact]
+    public void A_pod_is_not_missing_while_its_node_is_up_or_after_a_confirmation_or_by_a_late_verdict()
+    {
+        Command missing = AnnouncePod();
+        Assert.False(_driver.Apply(missing).Accepted);
+
+        _driver.Leave(3);
+        Assert.False(_driver.Down(3).Accepted);
+
+        _driver.Confirm(3);
+        Assert.False(_driver.Apply(missing).Accepted);
     }
 
     [Fact]
@@ -248,5 +272,17 @@ public sealed class ReleaseRulesTests
         {
             _driver.Apply(new Command { ReleaseReport = new() { Operation = operation.Id.Value, Step = step } });
         }
+    }
+
+    /// <returns>The command which says that the pod is missing.</returns>
+    private Command AnnouncePod(string label = NodeLabels.Replacing, uint age = 0, bool drains = false)
+    {
+        ulong incarnation = _driver.Life(3);
+        WorkloadDeclare declare = new() { Node = 3, Incarnation = incarnation, HasWorkload = true, Kubelet = "192.0.2.3:1" };
+        _driver.Apply(new Command { WorkloadDeclare = declare });
+        NodeConfigure change = new() { Node = 3, Who = "ann", Draining = drains, SetLabels = true };
+        change.Labels.Add(new Label { Key = label, Value = $"{incarnation - age}" });
+        _driver.Apply(new Command { NodeConfigure = change });
+        return new Command { NodeDown = new() { Node = 3, Incarnation = incarnation, Reason = "silent", BetweenPods = true } };
     }
 }

@@ -83,4 +83,7 @@ internal enum Disturbance
 
     /// <summary>It stays away while a lock space needs a recovery, and the leader changes.</summary>
     PodGone,
+
+    /// <summary>It leaves, and Kubernetes stops hearing its kubelet before the next pod has come.</summary>
+    Rollout,
 }

@@ -262,7 +262,8 @@ internal sealed partial class SeedPlan
     public bool HasLeaseGroup => HasTolerance && !HasSessions && Seed % 10 == 8;
 
     /// <summary>Its machines run the workload of an <see cref="Orchestrator"/>. Chosen in the same way.</summary>
-    public bool HasWorkloads => HasTolerance && !HasLocks && Seed % 8 == 6 && Mishap == Mishap.None;
+    public bool HasWorkloads =>
+        (HasTolerance && !HasLocks && Seed % 8 == 6 && Mishap == Mishap.None) || TolerancePlan.HasRollouts(this);
 
     /// <summary>A <see cref="Faults.ShutdownStory"/> takes the place of its disturbances. Chosen in the same way.</summary>
     public bool ShutsDown =>

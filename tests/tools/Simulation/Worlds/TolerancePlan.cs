@@ -38,9 +38,18 @@ internal static class TolerancePlan
     public static bool HasKubelets(SeedPlan plan) => plan.Seed % 34 == 15
         && plan is { Class: SeedClass.Disturbances, HasSessions: false, Watchdog: null, Quorum.NoQuorum: NoQuorumPolicy.Freeze };
 
+    /// <summary>Whether those pods are replaced, on machines with a workload. Chosen in the same way.</summary>
+    public static bool HasRollouts(SeedPlan plan) => plan.Seed % 5 == 0 && HasKubelets(plan)
+        && plan is { NodeCount: > 2, HasLocks: false, HasKernels: false, Mishap: Mishap.None };
+
     /// <summary>Those whose outcome is promised in a world.</summary>
     public static List<Disturbance> AllIn(SeedPlan plan)
     {
+        if (HasRollouts(plan))
+        {
+            return [Disturbance.Rollout];
+        }
+
         if (HasKubelets(plan))
         {
             Disturbance last = plan.Quorum.TwoNode ? Disturbance.Cut : Disturbance.PodGone;
@@ -57,7 +66,7 @@ internal static class TolerancePlan
         {
             Disturbance.BriefMemberCut or Disturbance.LastingMemberCut or Disturbance.SiteCut => cutsMembers,
             Disturbance.OneSidedMemberCut => cutsMembers && !plan.HasLocks,
-            Disturbance.PodAway or Disturbance.FailureWithoutPod or Disturbance.PodGone => false,
+            Disturbance.PodAway or Disturbance.FailureWithoutPod or Disturbance.PodGone or Disturbance.Rollout => false,
             _ when cutsMembers => false,
             Disturbance.Crash or Disturbance.UnearnedOff or Disturbance.RebootLoop => isUnguarded,
             Disturbance.PowerOff or Disturbance.PausedReadsOff => plan.Watchdog is not { IsAlone: true },

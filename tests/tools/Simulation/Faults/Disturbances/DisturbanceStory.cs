@@ -57,6 +57,7 @@ internal static class DisturbanceStory
             Disturbance.PodAway => pods.Away,
             Disturbance.FailureWithoutPod => pods.Failure,
             Disturbance.PodGone => pods.Gone,
+            Disturbance.Rollout => pods.Rollout,
             _ => throw new ArgumentOutOfRangeException(nameof(kind)),
         };
 }

@@ -6,7 +6,7 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Faults;
 
-/// <summary>A daemon under a kubelet is away unannounced. That costs no power (L5), and hides no failure (L2).</summary>
+/// <summary>A daemon under a kubelet is away. That costs no power (L5), and hides no failure (L2).</summary>
 internal sealed class PodAbsences(World world, Stage stage)
 {
     private static readonly long s_forEver = SimTime.Seconds(3_600);
@@ -67,5 +67,60 @@ internal sealed class PodAbsences(World world, Stage stage)
             FenceOpen open = new() { Node = victim.Id.Value, Kind = FenceKind.Reboot, Reason = "held", Requester = "operator" };
             stage.Leader.Submit(new Command { FenceOpen = open }, static _ => { });
         }
+    }
+
+    /// <summary>Only a machine that has announced a next pod and has failed loses its power.</summary>
+    public void Rollout(Machine victim)
+    {
+        Daemon witness = stage.Other(victim).Daemon!;
+        (uint node, ulong incarnation) = (victim.Id.Value, victim.Daemon!.Core.Incarnation.Value);
+        bool isAnnounced = stage.Random.Chance(0.7) && Known() is { HasWorkload: true, IsArbiter: false };
+        bool fails = isAnnounced && stage.Random.Chance(0.5);
+        long bound = SimTime.Seconds(5);
+        if (isAnnounced)
+        {
+            NodeConfigure change = new() { Node = node, Who = "hook", SetLabels = true };
+            change.Labels.AddRange(Known().Labels.Select(each => new Label { Key = each.Key, Value = each.Value }));
+            change.Labels.Add(new Label { Key = NodeLabels.Replacing, Value = $"{incarnation}" });
+            witness.Submit(new Command { NodeConfigure = change }, static _ => { });
+            stage.Expect("L1", "the next pod is announced", bound, () => Known().Labels.ContainsKey(NodeLabels.Replacing));
+        }
+
+        world.Checks.Disturbances.Forfeit(victim);
+        victim.StopInOrder(fails ? s_forEver : (2 * stage.Tolerance) + (2 * bound));
+        stage.Wait(SimTime.Seconds(3));
+        if (Known().State != NodeLifeState.Left)
+        {
+            // Its lock managers were too slow for the leave.
+            FenceOpen open = new() { Node = node, Kind = FenceKind.Reboot, Reason = "stuck", Requester = "operator" };
+            witness.Submit(new Command { FenceOpen = open }, static _ => { });
+            return;
+        }
+
+        if (fails)
+        {
+            victim.Pause(s_forEver);
+        }
+
+        NodeDown down = new()
+        {
+            Node = node,
+            Incarnation = incarnation,
+            FenceKind = FenceKind.Reboot,
+            Reason = "its pod is missing",
+            BetweenPods = true,
+        };
+        witness.Submit(new Command { NodeDown = down }, static _ => { });
+        stage.Wait(bound);
+        if (isAnnounced)
+        {
+            stage.Expect("L2", $"the pod of {victim.Name} is missed", 0, () => Known().State != NodeLifeState.Left);
+        }
+        else
+        {
+            stage.Expect("L5", $"{victim.Name}, which has left, is spared", 0, () => Known().State == NodeLifeState.Left);
+        }
+
+        NodeRecord Known() => witness.Core.State.FindNode(victim.Id)!;
     }
 }
