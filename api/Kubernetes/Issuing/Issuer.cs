@@ -113,7 +113,11 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
         _sinceFirstRequest = null;
         IReadOnlyList<NodeDocument>? members = await cluster.ReadAsync(roster, ca, cancellation).ConfigureAwait(false);
         bool advanced = false;
-        IssuerPlan plan = new(roster, members, NamesOf(nodes)) { Cordoned = NamesOf(nodes.Where(IsCordoned)) };
+        IssuerPlan plan = new(roster, members, NamesOf(nodes))
+        {
+            Cordoned = NamesOf(nodes.Where(IsCordoned)),
+            ShuttingDown = NamesOf(nodes.Where(KubeNode.ReportsShutdown)),
+        };
         foreach (IssuerStep step in plan.Steps(applicants))
         {
             switch (step)

@@ -20,6 +20,9 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
     /// <summary>The member names of the unschedulable Nodes.</summary>
     public IReadOnlySet<string> Cordoned { get; init; } = new HashSet<string>();
 
+    /// <summary>The member names of the Nodes in a graceful shutdown. Their stop hooks drain them.</summary>
+    public IReadOnlySet<string> ShuttingDown { get; init; } = new HashSet<string>();
+
     /// <summary>The first roster; null while a worker that has yet to ask may have the data of a cluster.</summary>
     /// <param name="applicants">The workers that have asked.</param>
     /// <param name="alive">The member names of the selected Nodes whose kubelet reports.</param>
@@ -86,7 +89,8 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
 
         if (Selected.Contains(entry.Name))
         {
-            return member.Labels.ContainsKey(DrainLabel) ? new Drain(entry.Name, On: false) : null;
+            bool isBack = member.Labels.ContainsKey(DrainLabel) && !ShuttingDown.Contains(entry.Name);
+            return isBack ? new Drain(entry.Name, On: false) : null;
         }
 
         // Drained members give up the votes that the rest would miss before they exit, so any number can go at once.

@@ -10,8 +10,8 @@ internal sealed class NotReadyWatch(TimeSpan? limit, TimeProvider time)
     /// <summary>After so long, Kubernetes itself evicts the pods of a Node that is NotReady.</summary>
     private static readonly TimeSpan s_eviction = TimeSpan.FromMinutes(5);
 
-    // By incarnation. Kubernetes overwrites the kubelet's announcement once it stops hearing it.
-    private readonly HashSet<ulong> _shuttingDown = [];
+    // By Node. Kubernetes overwrites the kubelet's announcement once it stops hearing it.
+    private readonly HashSet<string> _shuttingDown = new(StringComparer.Ordinal);
     private Dictionary<ulong, long> _since = [];
 
     /// <param name="workers">Those that match their Nodes.</param>
@@ -20,8 +20,8 @@ internal sealed class NotReadyWatch(TimeSpan? limit, TimeProvider time)
     public Worker[] Overdue(
         IReadOnlyList<(Worker Worker, KubeNode Node)> workers, IReadOnlyList<KubeNode> all, TimeSpan answeredFor)
     {
-        _shuttingDown.IntersectWith(workers.Where(each => !each.Node.IsReady).Select(each => each.Worker.Incarnation));
-        _shuttingDown.UnionWith(workers.Where(each => each.Node.IsShuttingDown).Select(each => each.Worker.Incarnation));
+        _shuttingDown.IntersectWith(all.Where(node => !node.IsReady).Select(node => node.Name));
+        _shuttingDown.UnionWith(all.Where(node => node.IsShuttingDown).Select(node => node.Name));
 
         // A reboot fixes neither a fault that many Nodes share, nor a Node that the last reboot did not make Ready.
         bool areFew = all.Count > 1 && all.Count(node => !node.IsReady) <= Math.Max(1, all.Count / 10);
@@ -29,7 +29,7 @@ internal sealed class NotReadyWatch(TimeSpan? limit, TimeProvider time)
         [
             .. from each in workers
                where areFew && each.Node is { IsReady: false, IsCordoned: false, Mark: null, HasForeignTaint: false }
-               where !_shuttingDown.Contains(each.Worker.Incarnation) && IsWatched(each.Worker, each.Node)
+               where !_shuttingDown.Contains(each.Node.Name) && IsWatched(each.Worker, each.Node)
                select each.Worker,
         ];
         long now = time.GetTimestamp();
@@ -43,6 +43,7 @@ internal sealed class NotReadyWatch(TimeSpan? limit, TimeProvider time)
         ];
     }
 
+    /// <summary>A healthy worker that can't reach the API server is NotReady too, and gets no new pod for its daemon.</summary>
     private bool IsWatched(Worker worker, KubeNode node) =>
-        worker.IsBetweenPods ? node.IsUnheard : limit is null ? worker.IsSilent : node.WasReady;
+        worker.IsBetweenPods ? node.IsUnheard : limit is null ? worker.IsSilent && node.HasLostRuntime : node.WasReady;
 }

@@ -32,8 +32,10 @@ public sealed class KubeNode
     public bool IsUnheard => ReadyCondition.Text(_json, "status") == "Unknown";
 
     /// <summary>Whether its kubelet reports a graceful node shutdown.</summary>
-    public bool IsShuttingDown =>
-        ReadyCondition.Text(_json, "message").Contains("node is shutting down", StringComparison.Ordinal);
+    public bool IsShuttingDown => ReportsShutdown(_json);
+
+    /// <summary>Whether its kubelet reports that the container runtime is down or hangs, as with a failed disk.</summary>
+    public bool HasLostRuntime => Reports(_json, "container runtime is down") || Reports(_json, "PLEG is not healthy");
 
     /// <summary>When its kubelet last reported its status, by that machine's clock.</summary>
     public DateTimeOffset? ReportedAt =>
@@ -63,6 +65,9 @@ public sealed class KubeNode
         var nodes = await api.ListAsync("api/v1/nodes", NodeWork.Trim).ConfigureAwait(false);
         return nodes.ConvertAll(json => new KubeNode(api, json));
     }
+
+    /// <summary>Whether a Node's kubelet reports a graceful node shutdown.</summary>
+    public static bool ReportsShutdown(JsonObject node) => Reports(node, "node is shutting down");
 
     /// <summary>Reads, in one round trip, a Node and those of its pods that the taint evicts, StatefulSets' first.</summary>
     public static async Task<(KubeNode? Node, IReadOnlyList<KubePod> Pods)> ReadAsync(KubeApi api, string name)
@@ -135,4 +140,7 @@ public sealed class KubeNode
             .Select(volume => SHA256.HashData(Encoding.UTF8.GetBytes($"{volume[prefix.Length..]}{attachment.Driver}{Name}")))
             .Any(hash => attachment.Name == $"csi-{Convert.ToHexStringLower(hash)}");
     }
+
+    private static bool Reports(JsonObject node, string text) =>
+        ReadyCondition.Text(node, "message").Contains(text, StringComparison.Ordinal);
 }

@@ -114,6 +114,17 @@ public sealed class IssuerPlanTests
         Assert.Equal(new IssuerStep.Forget("b"), Step(s_entry, [Member(NodeState.Absent) with { Id = 3 }], s_enrolled));
     }
 
+    [Fact]
+    public void The_drain_of_a_Node_that_shuts_down_is_not_undone()
+    {
+        Dictionary<string, string> labels = new() { [IssuerPlan.DrainLabel] = "true" };
+        NodeDocument drained = Member(NodeState.Up) with { Draining = true, Labels = labels };
+        IssuerPlan plan = new(new Roster(s_initial, [s_entry]), [drained], Names("b"));
+
+        Assert.Empty((plan with { ShuttingDown = Names("b") }).Steps([]));
+        Assert.Equal(new IssuerStep.Drain("b", On: false), Assert.Single(plan.Steps([])));
+    }
+
     private static HashSet<string> Names(params string[] names) => [.. names];
 
     private static IssuerStep? Step(

@@ -63,14 +63,30 @@ public sealed class NotReadyWatchTests : StandInCluster
     }
 
     [Theory]
-    [InlineData(true, 19)]
-    [InlineData(false, -1)]
-    public async Task By_default_only_a_worker_without_a_daemon_is_overdue_after_five_minutes(bool isSilent, int look)
+    [InlineData(true, "False", "container runtime is down", 20)]
+    [InlineData(true, "False", "PLEG is not healthy: pleg was last seen active 3m5s ago", 20)]
+    [InlineData(true, "False", "container runtime network not ready", -1)]
+    [InlineData(true, "Unknown", "Kubelet stopped posting node status.", -1)]
+    [InlineData(false, "False", "container runtime is down", -1)]
+    public async Task By_default_only_a_worker_without_a_daemon_and_a_runtime_is_overdue_after_five_minutes(
+        bool isSilent, string status, string message, int look)
     {
         (_watch, _worker) = (new(null, Time), _worker with { IsSilent = isSilent });
-        await FailAsync();
+        SetReady(status, message);
 
-        Assert.Equal(look, (await LookAsync(21)).IndexOf(true));
+        Assert.Equal(look, (await LookAsync(22)).IndexOf(true));
+    }
+
+    [Fact]
+    public async Task A_shutdown_is_remembered_through_a_survey_without_quorum()
+    {
+        _worker = _worker with { IsSilent = true, IsBetweenPods = true };
+        SetReady("False", "node is shutting down");
+        await LookAsync(1);
+        SetReady("Unknown", "");
+
+        Assert.Empty(_watch.Overdue([], await KubeNode.ListAsync(Api), Contact.Answered()));
+        Assert.DoesNotContain(true, await LookAsync(4));
     }
 
     [Theory]

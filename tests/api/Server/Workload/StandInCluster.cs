@@ -62,6 +62,11 @@ public abstract class StandInCluster : IAsyncLifetime
         { "status": { "nodeInfo": { "bootID": "{{boot}}" }, "conditions": [{ "type": "Ready", "status": "{{isReady}}" }] } }
         """);
 
+    /// <summary>Sets the condition Ready of n1.</summary>
+    protected void SetReady(string status, string message) => Change("n1", $$"""
+        { "status": { "conditions": [{ "type": "Ready", "status": "{{status}}", "message": "{{message}}" }] } }
+        """);
+
     protected async Task<ReleaseStepKind[]> ReleaseAsync(OwedRelease owed, string? earlierBoot = null)
     {
         List<ReleaseStepKind> steps = [];
