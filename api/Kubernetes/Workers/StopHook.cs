@@ -10,17 +10,17 @@ namespace Cluster.Api.Cli.Kubernetes.Workers;
 /// <summary>Tells the cluster why the daemon's pod stops, before the daemon gets SIGTERM.</summary>
 internal sealed class StopHook(KubeConnection kubernetes, Installation installation, ApiClient own, RoundLog log)
 {
-    /// <summary>The kubelet deducts the hook from the grace period, which is often 10 s in a graceful node shutdown.</summary>
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(3);
-
     /// <summary>Once it is known that the pod has its own grace period.</summary>
     private static readonly TimeSpan s_unselectedLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_retry = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The kubelet deducts the hook from the grace period, which is often 10 s in a graceful node shutdown.</summary>
+    public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(3);
+
     public async Task RunAsync(Func<Enrollment> read, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_limit);
+        limit.CancelAfter(Limit);
         Func<Task>? tell = null;
         try
         {

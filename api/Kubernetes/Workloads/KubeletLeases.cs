@@ -3,8 +3,6 @@ using System.Net.Sockets;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Consensus;
-using Cluster.Fencing.Http;
-using Cluster.Fencing.Kubernetes;
 using Cluster.Membership;
 
 namespace Cluster.Api.Server.Kubernetes;
@@ -20,7 +18,7 @@ internal sealed class KubeletLeases(WorkloadContext context, NodeId self)
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
     private readonly KubeletPaths _paths = new(TimeProvider.System);
-    private Dictionary<NodeId, string> _renewals = [];
+    private readonly LeaseRenewals _renewals = new();
     private volatile string[] _filtered = [];
 
     public IReadOnlyList<AttentionDocument> Findings => _filtered is { Length: > 0 } names
@@ -28,7 +26,9 @@ internal sealed class KubeletLeases(WorkloadContext context, NodeId self)
             AttentionCauses.Kubernetes,
             "kubelets",
             $"this node can't reach the kubelet of {Advice.Few(names)}",
-            "a failover there takes 25 s, and without the API server a killed daemon gets its worker fenced",
+            _renewals.Failure is { } failure
+                ? $"a killed daemon may get its worker fenced, because the last read of a Lease failed too: {failure}"
+                : "a failover there takes 25 s, and without the API server a killed daemon gets its worker fenced",
             "let all members reach the kubelets' TCP port")]
         : [];
 
@@ -46,16 +46,15 @@ internal sealed class KubeletLeases(WorkloadContext context, NodeId self)
         }
 
         Peer[] filtered = Array.FindAll(peers, peer => _paths.IsFiltered(peer.Id));
+
+        // One read beforehand shows a missing right while there is time to grant it.
+        Peer? sample = _filtered.Length == 0 ? filtered.FirstOrDefault() : null;
         _filtered = Array.ConvertAll(filtered, peer => peer.Name);
         IReadOnlyList<NodeId> asked = await NoteAsync([]).ConfigureAwait(false);
-        (NodeId Node, string Time)[] read = await Task
-            .WhenAll(filtered.Where(peer => asked.Contains(peer.Id)).Select(peer => ReadLeaseAsync(peer, cancellation)))
-            .ConfigureAwait(false);
-
-        // Only a change counts, since the time is that of another clock.
-        NodeId[] renewed =
-            [.. read.Where(each => _renewals.GetValueOrDefault(each.Node, each.Time) != each.Time).Select(each => each.Node)];
-        _renewals = read.Where(each => each.Time.Length > 0).ToDictionary(each => each.Node, each => each.Time);
+        IEnumerable<string> wanted =
+            filtered.Where(peer => peer == sample || asked.Contains(peer.Id)).Select(peer => context.NodeOf(peer.Name));
+        string[] nodes = await _renewals.ReadAsync(() => context.Begin(cancellation), wanted).ConfigureAwait(false);
+        NodeId[] renewed = [.. filtered.Where(peer => nodes.Contains(context.NodeOf(peer.Name))).Select(peer => peer.Id)];
         if (renewed.Length > 0)
         {
             await NoteAsync(renewed).ConfigureAwait(false);
@@ -72,22 +71,6 @@ internal sealed class KubeletLeases(WorkloadContext context, NodeId self)
            let isHeard = core.IsQuorate(now) && node is { State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false }
            select new Peer(node.Id, node.Name, node.Kubelet, isHeard),
     ];
-
-    /// <returns>When it was renewed; what was read before if it can't be read.</returns>
-    private async Task<(NodeId Node, string Time)> ReadLeaseAsync(Peer peer, CancellationToken cancellation)
-    {
-        string before = _renewals.GetValueOrDefault(peer.Id, "");
-        try
-        {
-            string path = $"apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{context.NodeOf(peer.Name)}";
-            var lease = await context.Begin(cancellation).GetAsync(path).ConfigureAwait(false);
-            return (peer.Id, lease is null ? before : KubeApi.Text(lease, "spec", "renewTime"));
-        }
-        catch (HttpFailure)
-        {
-            return (peer.Id, before);
-        }
-    }
 
     private static async Task<bool> ReachesAsync(string kubelet, CancellationToken cancellation)
     {

@@ -12,6 +12,9 @@ internal sealed class ReleaseKeeper(ApiContact contact)
     // By Node, so that a worker that stays off costs no further requests.
     private readonly Dictionary<string, OperationId> _emptied = new(StringComparer.Ordinal);
 
+    // By Node. A change shows a living kubelet even if its clock is behind.
+    private readonly Dictionary<string, (OperationId Operation, DateTimeOffset? At)> _firstReports = new(StringComparer.Ordinal);
+
     /// <summary>The releases that are done and whose nodes have not rejoined, with the times of their evidence.</summary>
     public static (OwedRelease Release, DateTimeOffset StoppedAt)[] Of(ClusterState state) =>
     [
@@ -44,7 +47,12 @@ internal sealed class ReleaseKeeper(ApiContact contact)
             return null;
         }
 
-        if (node.ReportedAt > done.StoppedAt)
+        if (_firstReports.GetValueOrDefault(node.Name).Operation != done.Release.Operation)
+        {
+            _firstReports[node.Name] = (done.Release.Operation, node.ReportedAt);
+        }
+
+        if (node.ReportedAt > done.StoppedAt || node.ReportedAt != _firstReports[node.Name].At)
         {
             return Item("may still run", "its kubelet has reported since the evidence", "check its power and its clock");
         }

@@ -98,6 +98,41 @@ public sealed class ReleaseGoalTests : StandInCluster
         Assert.Equal(["GET /api/v1/nodes"], Server.Requests.Skip(before));
     }
 
+    [Fact]
+    public async Task A_kubelet_that_reports_with_a_slow_clock_is_not_tainted_again()
+    {
+        await ReleaseAsync(Owed);
+        ReleaseKeeper keeper = new(Contact);
+        await KeepAsync(keeper);
+        Change("n1", $$"""
+            { "spec": { "taints": [] }, "status": { "conditions": [
+              { "type": "Ready", "status": "True", "lastHeartbeatTime": "{{Time.Start.AddHours(-1):O}}" }] } }
+            """);
+
+        await KeepAsync(keeper);
+
+        Assert.Equal((false, true), (Server.IsTainted("n1"), (await KubeNode.ListAsync(Api))[0].IsReady));
+    }
+
+    [Fact]
+    public async Task The_rights_of_an_older_chart_still_release_the_pods()
+    {
+        Server.Faults.Forbidden = ["patch nodes/status", "patch pods/status"];
+
+        Assert.Equal([Checked, Tainted, PodsDeleted], await ReleaseAsync(Owed));
+        Assert.Empty(Server.PodsOf("n1"));
+        Assert.Contains("nodes/status", Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Tier(Tier.Shipped)]
+    public async Task One_try_outlasts_a_silent_webhook()
+    {
+        Server.Faults.DeletionTakes = TimeSpan.FromSeconds(11);
+
+        Assert.Equal([Checked, Tainted, PodsDeleted], await ReleaseAsync(Owed));
+    }
+
     private async Task KeepAsync(ReleaseKeeper keeper) => await keeper.KeepAsync(
         Api, (await KubeNode.ListAsync(Api))[0], (Owed, Time.Start), () => Task.FromResult<OwedRelease?>(Owed));
 }

@@ -9,6 +9,9 @@ public sealed class ApiFaults
     /// <summary>Answers so many requests with 429.</summary>
     public int Throttled { get; set; }
 
+    /// <summary>For so long a webhook holds each deletion.</summary>
+    public TimeSpan DeletionTakes { get; set; }
+
     /// <summary>A controller removes the taints of a Node that is Ready.</summary>
     public bool UntaintsReadyNodes { get; set; }
 

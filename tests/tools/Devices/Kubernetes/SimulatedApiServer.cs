@@ -17,6 +17,7 @@ public sealed class SimulatedApiServer : IAsyncDisposable
     private readonly ClusterObjects _objects;
     private readonly List<string> _requests = [];
     private readonly List<string> _complaints = [];
+    private readonly Dictionary<string, string> _others = [];
     private readonly TestAuthority _authority = new();
     private readonly X509Certificate2 _certificate;
     private SmallHttpServer? _server;
@@ -81,6 +82,9 @@ public sealed class SimulatedApiServer : IAsyncDisposable
     public void AddNode(string name, string systemUuid = "6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0b1c2", params string[] taints) =>
         With(objects => objects.AddNode(name, systemUuid, taints));
 
+    /// <summary>Sets an object of another kind, which clients can only read.</summary>
+    public void Put(string path, string json) => With(_ => _others[path] = json);
+
     /// <summary>Adds a pod to a node.</summary>
     public void AddPod(string node, string name, string? owner = null, bool mirror = false, JsonObject? volume = null) =>
         With(objects => objects.AddPod(node, name, owner, mirror, volume));
@@ -142,6 +146,11 @@ public sealed class SimulatedApiServer : IAsyncDisposable
     {
         using var reader = new StreamReader(http.Request.Body);
         var text = await reader.ReadToEndAsync();
+        if (HttpMethods.IsDelete(http.Request.Method))
+        {
+            await Task.Delay(Faults.DeletionTakes, http.RequestAborted);
+        }
+
         int status;
         JsonNode body;
         lock (_lock)
@@ -191,6 +200,8 @@ public sealed class SimulatedApiServer : IAsyncDisposable
             ("GET", ["apis", "storage.k8s.io", "v1", "volumeattachments"]) =>
                 Allowed("list volumeattachments", () => List(request, _objects.LookAtAttachments())),
             ("POST", ["apis", "authorization.k8s.io", "v1", "selfsubjectaccessreviews"]) => Review(text),
+            ("GET", _) when _others.TryGetValue(request.Path.Value!, out var json) =>
+                Allowed($"get {path[^2]}", () => (200, JsonNode.Parse(json)!)),
             _ => Complain(404, $"{request.Method} {request.Path}"),
         };
     }
