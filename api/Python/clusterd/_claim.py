@@ -4,22 +4,23 @@ from __future__ import annotations
 
 import _thread
 import asyncio
+import threading
 import time
 from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from typing import NamedTuple
 
 from ._errors import LockBusyError, UnavailableError
+from ._link import is_green
 from ._request import Mode, Request, Watch, are_compatible
 from ._runner import INHERITED, RUNNERS, Runner, runner_for
-from ._session import LOST, Session
+from ._session import LOST, TRY_TIMEOUT_S, Session
 from ._waits import Steps, running_loop
 from ._wire import Address, encode_take
 
 _MAX_NAME_BYTES = 64
 _MODES = frozenset(Mode)
 _DEADLOCK_CHECK_S = 1.0
-_TRY_TIMEOUT_S = 5.0
 _OWN_RELEASE_TIMEOUT_S = 2.0
 
 _BLOCKS: ContextVar[Sequence[tuple[object, Runner, Request]]] = ContextVar("blocks with a lock", default=())
@@ -27,6 +28,12 @@ _BLOCKS: ContextVar[Sequence[tuple[object, Runner, Request]]] = ContextVar("bloc
 
 def _current_user(loop: object) -> object:
     return id(asyncio.current_task()) if loop else _thread.get_ident()
+
+
+def _may_be_released_elsewhere(request: Request) -> bool:
+    """Whether the program has kept the HeldLock of a block, and has something else running that could release it."""
+    is_kept = request.handle is not None and request.handle() is not None
+    return is_kept and (request.loop is not None or request.on_lost is not None or is_green() or threading.active_count() > 1)
 
 
 class Terms(NamedTuple):
@@ -68,7 +75,8 @@ class Claim:
             yield from self._ask(None if terms.timeout is None else began + terms.timeout, is_try=False)
         if not self.current:
             # A wait ends with a request that does not queue. Only the answer to that tells a conflict from an outage.
-            yield from self._ask(time.monotonic() + _TRY_TIMEOUT_S, is_try=True)
+            seconds = max(TRY_TIMEOUT_S, terms.connect_timeout if terms.timeout == 0 else 0)
+            yield from self._ask(time.monotonic() + seconds, is_try=True)
 
     def _validate(self) -> None:
         _, _, _, name, mode, timeout, on_lost = self._terms
@@ -97,7 +105,8 @@ class Claim:
                 )
         user = _current_user(self._loop)
         for its_user, runner, other in _BLOCKS.get():
-            if its_user == user and runner in RUNNERS and runner.session.address == address and is_in_way(other):
+            is_own = its_user == user and runner in RUNNERS and runner.session.address == address
+            if is_own and not _may_be_released_elsewhere(other) and is_in_way(other):
                 raise RuntimeError(f"lock '{own.name}' is not reentrant, and this thread or task is inside a block that holds it")
 
     def _ask(self, deadline: float | None, is_try: bool) -> Steps:
@@ -148,7 +157,7 @@ class Claim:
         yield from self._ask(time.monotonic() + max(seconds, _OWN_RELEASE_TIMEOUT_S), is_try=False)
         if not self.current and (debtor := self._debtor()) and (others := debtor.table.held()):
             try:
-                yield from self._ask(time.monotonic() + _TRY_TIMEOUT_S, is_try=True)
+                yield from self._ask(time.monotonic() + TRY_TIMEOUT_S, is_try=True)
             except LockBusyError:
                 raise UnavailableError(
                     f"cannot take lock '{terms.name}': this process has lost it together with '{others[0].name}' "

@@ -42,6 +42,7 @@ class Request:
     connect_timeout = 0.0
     away_since: float | None = None  # Since when it has waited for a lockd.
     watch: Watch | None = None
+    handle: Callable[[], object] | None = None  # A weak reference to the HeldLock that a block has given the program.
 
     def __init__(self, number: int, name: str, mode: int, take: bytes) -> None:
         self.number = number

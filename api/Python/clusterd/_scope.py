@@ -41,10 +41,12 @@ class _Block:
         return Claim(terms, self.anchor, loop)
 
     def hold(self, claim: Claim) -> HeldLock:
+        self.held = given = HeldLock(claim, self.own_anchor)
         if self.has_one_user and self.own_anchor is None:
+            given = HeldLock(claim)
+            given._request.handle = weakref.ref(given)
             claim.note_block()
-        self.held = HeldLock(claim, self.own_anchor)
-        return self.held
+        return given
 
     def leave(self, kind: object, error: object, traceback: object) -> None:
         if self.held:

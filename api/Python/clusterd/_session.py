@@ -24,6 +24,7 @@ _LENT_S = 0.005
 _TICK_S = 0.25
 _TRY_WITHOUT_LOCKD_S = 0.2
 _MIN_GREETING_S = 1.0
+TRY_TIMEOUT_S = 5.0
 IDLE_S = 60.0
 
 LOST: set[Session] = set()
@@ -249,10 +250,11 @@ class Session:
     def _expire(self, is_absent: bool = False) -> None:
         """Fails the requests that have waited long enough for a lockd."""
         now = time.monotonic()
+        try_seconds = _TRY_WITHOUT_LOCKD_S if is_absent else TRY_TIMEOUT_S
         for request in self.table.waiting():
             request.away_since = request.away_since or now
             waited = now - request.away_since
-            if waited >= request.connect_timeout or (is_absent and request.is_try and waited >= _TRY_WITHOUT_LOCKD_S):
+            if waited >= request.connect_timeout or (request.is_try and not self.link and waited >= try_seconds):
                 request.fail(UnavailableError(self.problem))
 
     def _fail_waiting(self, error: ClusterError) -> None:

@@ -17,7 +17,7 @@ public sealed class PythonClientTests
         await RunAsync(
             place,
             Sources,
-            "test_wire test_holders test_locks.LockTests test_session.SessionTests test_decorator test_fork test_membership",
+            "test_wire test_holders test_locks.LockTests test_decorator test_membership",
             RunningCluster.LongLeases);
     }
 
@@ -37,7 +37,7 @@ public sealed class PythonClientTests
     public async Task No_interruption_exec_or_exit_leaves_a_lock_behind()
     {
         using Workplace place = await Workplace.CreateWithoutGrpcAsync();
-        await RunAsync(place, Sources, "test_interruptions test_process", RunningCluster.LongLeases);
+        await RunAsync(place, Sources, "test_interruptions test_process test_fork", RunningCluster.LongLeases);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class PythonClientTests
     {
         using Workplace place = await Workplace.CreateAsync("grpc_python_plugin");
         await place.RunAsync(place.Example("developing/grpc.md", "--grpc_out") + place.Example("developing/grpc.md", "pki init"));
-        await RunAsync(place, Sources, "test_session.FaultTests test_remote", RunningCluster.LongLeases);
+        await RunAsync(place, Sources, "test_session test_remote", RunningCluster.LongLeases);
     }
 
     [Fact]

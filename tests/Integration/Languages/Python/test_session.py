@@ -63,12 +63,17 @@ class SessionTests(unittest.TestCase):
         threading.Timer(1.2, suspended.close).start()
         self.here.locks.acquire("nested").release()
 
+    def test_a_block_may_wait_for_its_own_lock_that_another_thread_releases(self):
+        with self.here.locks.lock("passed") as held:
+            threading.Timer(1.3, held.release).start()
+            with self.here.locks.lock("passed") as second:
+                self.assertGreater(second.token, held.token)
+
     def test_a_try_fails_with_its_reason_and_without_the_connect_timeout(self):
         with self.there.locks.lock("tried"):
             self.assertRaisesRegex(clusterd.LockBusyError, "'tried': it has another", self.here.locks.acquire, "tried", timeout=0)
-        began = time.monotonic()
-        self.assertRaisesRegex(clusterd.UnavailableError, "No such", clusterd.Locks(socket="absent.sock").acquire, "a", timeout=0)
-        self.assertLess(time.monotonic() - began, 5)
+        absent = clusterd.Locks(socket="absent.sock", connect_timeout=2 * DEADLINE)
+        self.assertRaisesRegex(clusterd.UnavailableError, "No such", in_thread(absent.acquire, "a", timeout=0).result, DEADLINE)
 
 
 class FaultTests(unittest.TestCase):
@@ -113,6 +118,15 @@ class FaultTests(unittest.TestCase):
         )
         second.release()
         self.here.take_and_release("one")
+
+    def test_a_try_waits_for_a_lockd_that_is_slow_and_not_for_one_that_is_absent(self):
+        self.here.take_and_release("slow")
+        self.here.process.send_signal(signal.SIGSTOP)
+        threading.Timer(6, self.here.process.send_signal, [signal.SIGCONT]).start()
+        self.assertFalse(self.here.is_busy("slow"))
+        began = time.monotonic()
+        self.assertRaises(clusterd.UnavailableError, clusterd.Locks(socket="absent.sock").acquire, "a", timeout=0)
+        self.assertLess(time.monotonic() - began, 5)
 
     def test_a_drain_ends_the_waits_of_a_session_that_holds_a_lock(self):
         with self.there.locks.lock("awaited") as other, self.here.locks.lock("kept") as held:
