@@ -18,6 +18,12 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
     private readonly Option<int?> _session =
         new("--session") { Description = "Only this session. Default: all sessions of the process.", HelpName = "N" };
 
+    private readonly Option<string?> _resource = new("--resource")
+    {
+        Description = "Only the sessions that use this resource. A Python client loses only those locks. Ignored before 0.9.0.",
+        HelpName = "NAME",
+    };
+
     private readonly Option<string?> _who = CommonOptions.WhoOption();
 
     public Command Build()
@@ -27,7 +33,7 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
             "End a process's sessions with lockd. Its waiting requests are given up; its locks pass on when it releases them or "
             + "exits. Exits with 1 if no session matches.")
         {
-            _space, _node, _process, _session, _who, new DryRunOption(),
+            _space, _node, _process, _session, _resource, _who, new DryRunOption(),
         };
         command.SetAction(RunAsync);
         return command;
@@ -40,7 +46,8 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
         string space = result.GetRequiredValue(_space);
         string path = $"/v1/locks/{Uri.EscapeDataString(space)}/sessions"
             + $"?node={Uri.EscapeDataString(result.GetRequiredValue(_node))}&process={result.GetValue(_process)}"
-            + (result.GetValue(_session) is { } session ? $"&session={session}" : "");
+            + (result.GetValue(_session) is { } session ? $"&session={session}" : "")
+            + (result.GetValue(_resource) is { } resource ? $"&name={Uri.EscapeDataString(resource)}" : "");
         (LockSessionsEndedDocument done, string text) =
             await api.DeleteAsync(path, ApiJson.Default.LockSessionsEndedDocument, cancellation).ConfigureAwait(false);
         await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : Describe(done, space)).ConfigureAwait(false);

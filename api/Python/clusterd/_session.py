@@ -19,6 +19,8 @@ from ._wire import Address, Message, encode
 _NOT_AVAILABLE = 1
 _ANSWERED = 1
 _LOCKS_PER_REPLAY = 100
+_MAX_KEPT = 8000  # So many fit in a message.
+_REPORT_S = 2.0
 _PAUSE_S = 0.05
 _LENT_S = 0.005
 _TICK_S = 0.25
@@ -46,6 +48,7 @@ class Session:
         self._expected_until = 0.0  # Until then lockd counts as restarting.
         self._used_at = time.monotonic()
         self._is_confirmed = False
+        self._report_at = 0.0  # A lost session reports at least once: releases and grants may have gone with its connection.
 
     def inherit(self, welcome: Message, grants: list[Request]) -> None:
         """Goes on with the session of the program that this process ran before `exec`."""
@@ -53,7 +56,6 @@ class Session:
         self.table.requests.update((each.number, each) for each in grants)
         self._begin(welcome)
         self._lose(UnavailableError("it was taken before exec"))
-        self.table.owed.add("")  # Stands for the requests that were waiting.
 
     def steps(self) -> Iterator[float]:
         try:
@@ -110,7 +112,9 @@ class Session:
     def _replay(self) -> Iterator[float]:
         former, left = self._welcomes[0], self._window_s
         if self in LOST:
-            # Only a replay can release some locks of a session without a connection. The others stay lost.
+            if self.table.owed or time.monotonic() >= self._report_at:
+                yield from self._report_kept(former)
+            # At a lockd before 0.9.0, only a replay can release some locks of such a session. The others stay lost.
             if not (self.table.owed and self._window_s and (yield from self._try_replay(former, left))):
                 yield _TICK_S
             return
@@ -127,6 +131,23 @@ class Session:
             yield _PAUSE_S
             left -= min(time.monotonic(), tried + _PAUSE_S) - began  # A pause of this process while it sleeps does not count.
         self._lose(UnavailableError(self.problem))
+
+    def _report_kept(self, former: Message) -> Iterator[float]:
+        """Releases the locks of a lost session but those that are still in use. It is retired, so they only become fewer."""
+        owed, kept = self.table.owed.copy(), self.table.held()
+        self._report_at = time.monotonic() + _REPORT_S
+        if len(kept) > _MAX_KEPT:
+            return
+        member = former.number("member")
+        report = encode("ReleaseHolder", member=member, partly=encode("Resume", member=member, session=former.number("session")))
+        with contextlib.suppress(OSError):
+            link = self.link = Link(self._path)
+            link.send(release_holder=report + b"".join(encode("ReleaseHolder", kept=each.number) for each in kept))
+            answer = yield from self._expect(link, "HolderReleased", float("inf"))
+            if answer.kind == "HolderReleased" and answer.number("is_partly_done"):
+                self.table.owed -= owed - {each.name for each in kept if each.is_released}
+                self._report_at = float("inf")
+        self._disconnect()
 
     def _try_replay(self, former: Message, timeout: float) -> Generator[float, None, bool]:
         deadline = time.monotonic() + timeout
@@ -156,7 +177,7 @@ class Session:
 
     def _greet(self, resume: bytes | None, deadline: float) -> Generator[float, None, tuple[Link, Message]]:
         link = self.link = Link(self._path)
-        abilities = {"confirm_goodbye": True, "can_resume": True, "answers_glimpses": True}
+        abilities = {"confirm_goodbye": True, "can_resume": True, "answers_glimpses": True, "takes_lock_ended": True}
         link.send(hello=encode("Hello", version=1, space=self._space, resume=resume, **abilities))
         answer = yield from self._expect(link, "Welcome", deadline)
         if answer.kind == "Welcome":
@@ -208,7 +229,7 @@ class Session:
 
     def _handle(self, link: Link, message: Message) -> None:
         kind, table = message.kind, self.table
-        if kind in ("Granted", "Failed", "Blocking"):
+        if kind in ("Granted", "Failed", "Blocking", "LockEnded"):
             self._used_at = time.monotonic()
             if request := table.requests.get(message.number("lock")):
                 self._answer(request, message)
@@ -237,6 +258,9 @@ class Session:
     def _answer(self, request: Request, message: Message) -> None:
         if message.kind == "Blocking":
             request.wanted.set()
+        elif message.kind == "LockEnded":
+            if request.fail(UnavailableError(message.text("reason"))):
+                request.call_on_lost()
         elif request.answered.is_set():
             return  # Its caller has read this already, or asks another session.
         elif message.kind == "Granted":

@@ -63,7 +63,10 @@ internal static class LockEndpoints
         CancellationToken cancellation,
         [Description("The node on which the process runs. Required.")] string? node = null,
         [Description("The id of the client process. Required.")] string? process = null,
-        [Description("Only the session with this number. Default: all sessions of the process.")] string? session = null)
+        [Description("Only the session with this number. Default: all sessions of the process.")] string? session = null,
+        [Description("Only the sessions that use the resource with this name. A Python client loses only those locks. "
+            + "A lockd before 0.9.0 ignores it.")]
+        string? name = null)
     {
         if (node is null || process is null)
         {
@@ -74,6 +77,7 @@ internal static class LockEndpoints
         var order = new LockQuestion
         {
             Topic = writer.IsDry ? LockTopic.CountSessions : LockTopic.EndSessions,
+            Name = name,
             Process = QueryValues.Number(process, "process", 0, 1, int.MaxValue),
             Session = session is null ? null : (ulong)QueryValues.Number(session, "session", 0, 1, int.MaxValue),
         };

@@ -51,10 +51,16 @@ internal sealed class OpenSessions
     {
         Session[] chosen =
             [.. In(space).Where(session => session.Process.Id == order.Process && session.Number == (order.Session ?? session.Number))];
+        chosen = Array.FindAll(chosen, session => order.Name is null || session.LocksOn(order.Name).Length > 0);
         if (order.Topic == LockTopic.EndSessions)
         {
             foreach (Session session in chosen)
             {
+                if (order.Name is not null && session.TryEndLocks(order.Name))
+                {
+                    continue;
+                }
+
                 session.End("an operator has ended this session");
                 session.Evict(isOrdered: true);
                 Log.SessionEndedByOperator(logger, session.Number, session.Process.Id, space.Name, session.Locks);

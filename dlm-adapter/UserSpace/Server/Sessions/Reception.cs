@@ -149,6 +149,12 @@ internal sealed class Reception(
 
     private async Task<HolderReleased> AnswerAsync(ClientProcess client, ReleaseHolder request, CancellationToken stop)
     {
+        if (request.Partly is { } name)
+        {
+            Session? lost = Array.Find(sessions.All(), each => each.Client == client && each.Continues(name));
+            return new HolderReleased { IsPartlyDone = lost is not null && lost.TryKeepOnly([.. request.Kept]) };
+        }
+
         ServedSpace? own = spaces.FirstOrDefault(space => space.Host.Id.Value == request.Member);
         string? problem = await releases.HandleAsync(client, request, own, stop).ConfigureAwait(false);
         return new HolderReleased { IsDone = problem is null, Reason = LockdProtocol.Cut(problem ?? "") };

@@ -1,7 +1,9 @@
 """Many locks in one session."""
 
 import asyncio
+import os
 import pickle
+import queue
 import signal
 import threading
 import time
@@ -45,6 +47,24 @@ class SessionTests(unittest.TestCase):
             second.release()
             self.there.take_and_release("two")
             self.assertTrue(self.there.is_busy("one"))
+
+    def test_an_operator_ends_one_lock_or_wait_and_the_others_go_on(self):
+        def end(name):
+            clusterctl("locks", "end-session", "default", "--node", "n1", "--process", str(os.getpid()), "--resource", name)
+
+        reasons = queue.Queue()
+        with self.here.locks.lock("spared"), self.there.locks.lock("awaited") as other:
+            ended = self.here.locks.acquire("ended", on_lost=reasons.put)
+            waiter = in_thread(self.here.take_and_release, "awaited")
+            self.assertTrue(other.wanted.wait(DEADLINE))
+            end("ended")
+            self.assertIn("operator", reasons.get(timeout=DEADLINE))
+            self.assertTrue(self.there.is_busy("ended"))
+            ended.release()
+            self.there.take_and_release("ended")
+            self.assertFalse(waiter.done())
+            end("awaited")
+            self.assertRaisesRegex(clusterd.UnavailableError, "operator", waiter.result, DEADLINE)
 
     def test_a_wait_for_an_own_block_is_refused_unless_another_thread_can_end_that(self):
         locked = self.here.locks.lock("nested")
@@ -105,19 +125,17 @@ class FaultTests(unittest.TestCase):
         second.release()
         self.there.take_and_release("two")
 
-    def test_without_a_replay_a_wait_for_an_own_lost_lock_names_the_other(self):
+    def test_without_a_replay_each_lost_lock_passes_on_with_its_own_release(self):
         self.here.restart(signal.SIGTERM, "--replay-window", "0")
         self.addCleanup(self.here.restart, signal.SIGTERM)
         first, second = self.here.locks.acquire("one"), self.here.locks.acquire("two")
         self.here.restart(signal.SIGKILL)
         self.assertTrue(second.lost.wait(DEADLINE))
         first.release()
-        impatient = clusterd.Locks("default", socket=self.here.socket, connect_timeout=2)
-        self.assertRaisesRegex(
-            clusterd.UnavailableError, "together with 'two'", in_thread(impatient.acquire, "one").result, DEADLINE
-        )
+        self.there.take_and_release("one")
+        self.assertTrue(self.there.is_busy("two"))
         second.release()
-        self.here.take_and_release("one")
+        self.here.take_and_release("two")
 
     def test_a_try_waits_for_a_lockd_that_is_slow_and_not_for_one_that_is_absent(self):
         self.here.take_and_release("slow")

@@ -1,0 +1,82 @@
+using Cluster.Client;
+using Cluster.Locks.UserSpace.Protocol;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <content>The loss or release of some of the locks, for a client whose unrelated locks share a session.</content>
+internal sealed partial class Session
+{
+    /// <summary>Its locks and requests on a resource.</summary>
+    public SessionLock[] LocksOn(string resource)
+    {
+        lock (Space.Gate)
+        {
+            return [.. _locks.Values.Where(each => each.Resource.Text == resource)];
+        }
+    }
+
+    /// <summary>An operator's order for one resource. False: the client can only be told of the session's end.</summary>
+    public bool TryEndLocks(string resource)
+    {
+        lock (Space.Gate)
+        {
+            if (_isEnded || _isHandedOver || _link is null || !Inquiries.Hello.TakesLockEnded)
+            {
+                return false;
+            }
+
+            // Giving up a request may grant the next, so the client is told of all first.
+            SessionLock[] ended = LocksOn(resource);
+            foreach (SessionLock each in ended)
+            {
+                Send(new ServerMessage { LockEnded = new LockEnded { Lock = each.Number, Reason = "an operator has ended it" } });
+            }
+
+            foreach (SessionLock asked in Array.FindAll(ended, each => !IsHeld(each)))
+            {
+                HandleRelease(new ReleaseLock { Lock = asked.Number });
+            }
+
+            if (space.Settings.Holders.Action != LateHolder.Wait)
+            {
+                _ = EndUnlessReleasedAsync(ended);
+            }
+
+            return true;
+        }
+    }
+
+    /// <summary>Its process has given the session up, and uses only some of its locks. False: it must report again.</summary>
+    public bool TryKeepOnly(HashSet<ulong> kept)
+    {
+        lock (Space.Gate)
+        {
+            if ((_link is not null && !_isEnded) || !_wasAttached || _isHandedOver || !HasTicket || Space.Loss.IsLost)
+            {
+                return false;
+            }
+
+            End("its client has given it up");
+            foreach (SessionLock unused in _locks.Values)
+            {
+                if (!kept.Contains(unused.Number) && unused.SubLocks is not { Count: > 0 })
+                {
+                    Drop(unused);
+                }
+            }
+
+            return true;
+        }
+    }
+
+    // The policy for late holders applies to a process, and so to all of its locks.
+    private async Task EndUnlessReleasedAsync(SessionLock[] ended)
+    {
+        await Ending.WaitAsync(space.Settings.Holders.Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_isHandedOver && Array.Exists(ended, each => Find(each.Number) == each))
+        {
+            End("it has kept a lock that an operator had ended");
+            Evict(isOrdered: true);
+        }
+    }
+}
