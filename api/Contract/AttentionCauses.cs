@@ -99,6 +99,9 @@ public static class AttentionCauses
     /// <summary>A user has reached its share of a node's connections, locks or lock spaces.</summary>
     public const string UserShare = "user-share";
 
+    /// <summary>A process keeps locks whose session has ended.</summary>
+    public const string LostLockHeld = "lost-lock-held";
+
     /// <summary>A request waits for a lock whose process has ended.</summary>
     public const string OrphanBlocks = "orphan-blocks";
 
@@ -170,6 +173,7 @@ public static class AttentionCauses
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing, UserShare,
+        LostLockHeld,
         ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged, ServiceDegraded,
         DiskFull,
     ];

@@ -133,6 +133,10 @@ public sealed class MembershipClient : IMembershipClient
     internal void ReportShare(string finding) =>
         _session.Post(new Protocol.ClientMessage { Report = new Protocol.Report { ReachedShare = finding } });
 
+    /// <summary>The same for a process that keeps the locks of an ended session.</summary>
+    internal void ReportKeptLocks(string finding) =>
+        _session.Post(new Protocol.ClientMessage { Report = new Protocol.Report { KeptLocks = finding } });
+
     /// <summary>For the cluster's own programs: has the daemon kill this process if it hangs while it is in no group.</summary>
     internal async Task ReportUntilDisposedAsync()
     {

@@ -27,6 +27,9 @@ public sealed record NodeCondition
     /// <summary>A clause for each user that has reached its share of lockd or of the member socket.</summary>
     public IReadOnlyList<string> ReachedShares { get; init; } = [];
 
+    /// <summary>A clause for each process that keeps the locks of an ended session with lockd.</summary>
+    public IReadOnlyList<string> KeptLocks { get; init; } = [];
+
     /// <summary>The groups whose members have lately failed to reach a joiner on it, each with an objection.</summary>
     public IReadOnlyList<(string Group, string Objection)> RefusedLockManagers { get; init; } = [];
 

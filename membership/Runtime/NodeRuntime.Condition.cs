@@ -21,6 +21,7 @@ public sealed partial class NodeRuntime
         IsDiskFull = _metrics.IsDiskFull,
         HasLostLockd = HasLostLockd(),
         ReachedShares = _members.Shares.Findings(),
+        KeptLocks = _members.LateHolders.Current(),
         RefusedLockManagers = _admission.Refusals,
         NarrowPaths = [.. (_survey?.Failing ?? []).Select(port => (port.Node.Value, port.Endpoint))],
         CertificateNotAfter = PeerCertificateNotAfter,

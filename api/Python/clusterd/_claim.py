@@ -69,7 +69,9 @@ class Claim:
         """Ends with the lock held. After an exception, call `release`."""
         self._validate()
         terms, began = self._terms, time.monotonic()
-        if LOST:
+        if INHERITED and self._is_inherited():
+            yield from self._try_inherited()
+        elif LOST:
             yield from self._follow_own_release()
         if terms.timeout != 0 and not self.current:
             yield from self._ask(None if terms.timeout is None else began + terms.timeout, is_try=False)
@@ -151,7 +153,7 @@ class Claim:
     def _follow_own_release(self) -> Steps:
         """A lock of a lost session may be in the way although this process has released it. The wait for that is bounded."""
         terms = self._terms
-        if not self._release_inherited() and not self._debtor():
+        if not self._debtor():
             return
         seconds = terms.connect_timeout if terms.timeout is None else terms.timeout
         yield from self._ask(time.monotonic() + max(seconds, _OWN_RELEASE_TIMEOUT_S), is_try=False)
@@ -168,16 +170,17 @@ class Claim:
         terms = self._terms
         return next((each for each in LOST.copy() if each.address == terms.address and terms.name in each.table.owed), None)
 
-    def _release_inherited(self) -> bool:
-        """A program that asks for a lock does not rely on the one from before `exec`."""
-        name, mode = self._terms.name, self._terms.mode
-        grants = [
-            (runner, each)
-            for runner in INHERITED.copy()
-            if runner.session.address == self._terms.address
-            for each in runner.table.held()
-            if each.name == name and (each.mode == mode or not are_compatible(each.mode, mode))
-        ]
-        for runner, request in grants:
-            runner.release(request)
-        return bool(grants)
+    def _is_inherited(self) -> bool:
+        terms = self._terms
+        grants = (each for runner in INHERITED.copy() if runner.session.address == terms.address for each in runner.table.held())
+        return any(each.name == terms.name and not are_compatible(each.mode, terms.mode) for each in grants)
+
+    def _try_inherited(self) -> Steps:
+        """The former program may have taken the lock to protect this one, so it stays held, and a wait would never end."""
+        try:
+            yield from self._ask(time.monotonic() + max(TRY_TIMEOUT_S, self._terms.connect_timeout), is_try=True)
+        except LockBusyError:
+            raise LockBusyError(
+                f"cannot take lock '{self._terms.name}': this process took it before exec, and holds it until it exits; "
+                "release it before exec"
+            ) from None

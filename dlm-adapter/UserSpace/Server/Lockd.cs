@@ -130,7 +130,9 @@ public sealed class Lockd : IAsyncDisposable
                 lockd._loops,
                 Task.Run(() => lockd.DepartAsync(membership), CancellationToken.None),
                 TestimonyFile.DeliverAllAsync(settings.ClientSocket, lockd._spaces, logger, lockd._stop.Token),
-                new SessionWatch(lockd._open, lockd._spaces, logger).RunAsync(lockd._stop.Token));
+                new SessionWatch(
+                    lockd._open, lockd._spaces, kept => (membership as MembershipClient)?.ReportKeptLocks(kept), logger)
+                    .RunAsync(lockd._stop.Token));
             return lockd;
         }
         catch

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Cluster.Client.Processes;
 
 namespace Cluster.Runtime.MemberSocket;
@@ -10,27 +9,15 @@ internal sealed class MemberShares(Func<uint, int> staysOf)
     /// <summary>Three quarters of the number of groups at which lockd creates no more.</summary>
     public const int MaxStays = 3072;
 
-    private const int MaxFindings = 16;
-    private const int MaxFindingLength = 200;
-    private const long ReportLastsMs = 10_000;
-
     private static readonly UserShare s_share = new(2048, UserShare.DefaultPercent);
 
     private readonly UserCounts<uint> _connections = new();
     private readonly UserCounts<uint> _requests = new();
     private readonly UserCounts<uint> _joins = new();
-    private readonly ConcurrentDictionary<string, Func<bool>> _findings = new();
+    private readonly LastingFindings _findings = new();
 
     /// <summary>A clause for each user that was refused and is still at its share.</summary>
-    public string[] Findings()
-    {
-        foreach (KeyValuePair<string, Func<bool>> over in _findings.Where(each => !each.Value()))
-        {
-            _findings.TryRemove(over);
-        }
-
-        return [.. _findings.Keys.Order(StringComparer.Ordinal)];
-    }
+    public string[] Findings() => _findings.Current();
 
     /// <summary>Counts a connection until <see cref="Disconnect"/>, unless it returns a refusal.</summary>
     public string? TryConnect(uint user)
@@ -65,14 +52,8 @@ internal sealed class MemberShares(Func<uint, int> staysOf)
         return IsFull() ? $"{Note(user, "group memberships", IsFull)}, which is {MaxStays}; leave some groups" : null;
     }
 
-    /// <summary>Takes a lock server's finding, which ends up on an operator's terminal.</summary>
-    public void TakeReport(string finding)
-    {
-        long until = Environment.TickCount64 + ReportLastsMs;
-        Keep(
-            string.Concat(finding.Take(MaxFindingLength).Select(each => char.IsBetween(each, ' ', '~') ? each : '?')),
-            () => Environment.TickCount64 < until);
-    }
+    /// <inheritdoc cref="LastingFindings.TakeReport"/>
+    public void TakeReport(string finding) => _findings.TakeReport(finding);
 
     // Requests count only against their own user, because nothing refuses them.
     private bool IsReached(uint user, (int Own, int All) connections)
@@ -84,15 +65,7 @@ internal sealed class MemberShares(Func<uint, int> staysOf)
     private string Note(uint user, string what, Func<bool> lasts)
     {
         string finding = $"{UserShare.Describe(user)} has reached its share of the member socket's {what}";
-        Keep(finding, lasts);
+        _findings.Keep(finding, lasts);
         return finding;
-    }
-
-    private void Keep(string finding, Func<bool> lasts)
-    {
-        if (_findings.ContainsKey(finding) || Findings().Length < MaxFindings)
-        {
-            _findings[finding] = lasts;
-        }
     }
 }

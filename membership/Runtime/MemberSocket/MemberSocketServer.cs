@@ -59,6 +59,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     /// <summary>What each user may take.</summary>
     public MemberShares Shares { get; }
 
+    /// <summary>The processes that lockd finds holding locks of ended sessions.</summary>
+    public LastingFindings LateHolders { get; } = new();
+
     /// <summary>Local stays, in words.</summary>
     public IReadOnlyList<string> Members => _sessions.Describe();
 
@@ -246,6 +249,12 @@ internal sealed class MemberSocketServer : IAsyncDisposable
             if (message.KindCase == ClientMessage.KindOneofCase.Inspected)
             {
                 _inspections.Take(connection, message.Inspected);
+                continue;
+            }
+
+            if (message.Report is { KeptLocks: { Length: > 0 } kept })
+            {
+                LateHolders.TakeReport(kept);
                 continue;
             }
 

@@ -36,6 +36,16 @@ internal static class PathAdvice
                     + "lockd=none to it");
         }
 
+        foreach (string finding in condition.KeptLocks)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.LostLockHeld,
+                self,
+                $"on {self}, {finding}",
+                "it has lost them or has called exec, and others get them only when it releases them or exits",
+                "end that process, unless it still works under those locks");
+        }
+
         foreach (string finding in condition.ReachedShares)
         {
             yield return Advice.Warning(

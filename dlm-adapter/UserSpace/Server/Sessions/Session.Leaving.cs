@@ -19,6 +19,9 @@ internal sealed partial class Session
     /// <summary>Why it has ended; null before.</summary>
     public string? EndReason { get; private set; }
 
+    /// <summary>When it has ended, by <see cref="Environment.TickCount64"/>.</summary>
+    public long EndedAtMs { get; private set; }
+
     /// <summary>Ends with <see cref="IsEnded"/>.</summary>
     public Task Ending => _ending.Task;
 
@@ -81,6 +84,7 @@ internal sealed partial class Session
     private void MarkEnded(string reason)
     {
         EndReason ??= reason;
+        EndedAtMs = Environment.TickCount64;
         _isEnded = true;
         _ending.TrySetResult();
     }

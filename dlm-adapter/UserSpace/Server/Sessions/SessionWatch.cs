@@ -7,8 +7,12 @@ namespace Cluster.Locks.UserSpace.Server;
 /// The periodic work for sessions that use locks. It marks idle processes, so that they do not hold up a recovery, and it
 /// finds processes that have ended while a child keeps their connection open.
 /// </summary>
-internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<ServedSpace> spaces, ILogger logger)
+internal sealed class SessionWatch(
+    OpenSessions sessions, IReadOnlyCollection<ServedSpace> spaces, Action<string> reportKept, ILogger logger)
 {
+    private const int KeptMs = 15_000;
+    private const int MaxReported = 4;
+
     // A session is idle after one to two intervals without a lock.
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
@@ -33,6 +37,12 @@ internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<Se
         }
     }
 
+    // A caller with a key need not come back before it has finished its work.
+    private static bool KeepsLostLocks(Session session) =>
+        session is { IsEnded: true, IsHandedOver: false, Key: 0, Client.RemoteName: null }
+        && Environment.TickCount64 - session.EndedAtMs >= KeptMs
+        && session.HoldsAny;
+
     private void Check(ExitWatch exits)
     {
         Session[] open = sessions.All();
@@ -46,6 +56,11 @@ internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<Se
             {
                 session.StopReceiving();
             }
+        }
+
+        foreach (Session late in open.Where(KeepsLostLocks).Take(MaxReported))
+        {
+            reportKept($"process {late.Process.Id} keeps locks of an ended session in lock space {late.Space.Name}");
         }
 
         // A lockd that is set aside in one lock space restarts in all, which must cost no client its session (L5).

@@ -11,19 +11,22 @@ class ProcessTests(unittest.TestCase):
     def setUpClass(cls):
         cls.here, cls.there = start_lockds(cls)
 
-    def test_after_exec_a_program_gets_the_lock_that_it_asks_for_and_the_others_stay_held(self):
-        for keeps in (False, True):
-            lines = self.here.output_of(f"""
-                if {keeps} and len(sys.argv) == 1:
-                    locks.acquire("of the wrapper")
-                with locks.lock("reloaded"), locks.lock("read", clusterd.Mode.PR):
-                    if len(sys.argv) < 3:
-                        os.execv(sys.executable, [sys.executable, "-B", *sys.argv, "again"])
-                support.Lockd("n2").take_and_release("reloaded")
-                support.Lockd("n2").take_and_release("read")
-                print(is_busy("of the wrapper"))
-                """)
-            self.assertEqual([str(keeps)], lines)
+    def test_after_exec_a_lock_stays_held_and_a_request_for_it_fails_with_the_reason(self):
+        lines = self.here.output_of("""
+            if len(sys.argv) == 1:
+                locks.acquire("wrapped"), locks.acquire("read", clusterd.Mode.PR), locks.acquire("released").release()
+            if len(sys.argv) < 3:
+                os.execv(sys.executable, [sys.executable, "-B", *sys.argv, "again"])
+            for timeout in (0, None):
+                try:
+                    locks.acquire("wrapped", timeout=timeout).release()
+                except clusterd.LockBusyError as error:
+                    print("before exec" in str(error))
+            locks.acquire("read", clusterd.Mode.PR).release()
+            print(is_busy("wrapped"), is_busy("read"), is_busy("released"))
+            """)
+        self.assertEqual(["True", "True", "True True False"], lines)
+        self.there.take_and_release("wrapped")
 
     def test_locks_work_while_the_interpreter_exits(self):
         for first in ("", "earlier = locks.acquire('earlier')"):

@@ -146,6 +146,16 @@ class FaultTests(unittest.TestCase):
         self.assertRaises(clusterd.UnavailableError, clusterd.Locks(socket="absent.sock").acquire, "a", timeout=0)
         self.assertLess(time.monotonic() - began, 5)
 
+    def test_the_status_names_a_process_that_keeps_a_lock_through_exec(self):
+        self.here.output_of("""
+            import subprocess
+            if len(sys.argv) == 1:
+                locks.acquire("wrapped")
+                os.execv(sys.executable, [sys.executable, "-B", *sys.argv, "again"])
+            os.environ["CLUSTER_ENDPOINT"] = support.endpoint("n1")
+            support.until(lambda: f"process {os.getpid()} " in subprocess.getoutput("sleep 1; clusterctl status"), "the status")
+            """)
+
     def test_a_drain_ends_the_waits_of_a_session_that_holds_a_lock(self):
         with self.there.locks.lock("awaited") as other, self.here.locks.lock("kept") as held:
             waiter = in_thread(self.here.take_and_release, "awaited")

@@ -88,6 +88,7 @@ internal static class BadStates
         ["clock too fast"] = new(ClockRate, "clock of n1 runs too fast", Own(new() { ClockRate = 1.08 })),
         ["slow disk"] = new(SlowDisk, "log writes took 900 ms", Own(new() { SyncDuration = TimeSpan.FromMilliseconds(900) })),
         ["lost lockd"] = new(LockdMissing, "has lost its lockd", Own(new() { HasLostLockd = true })),
+        ["late holder"] = new(LostLockHeld, "process 4711", Own(new() { KeptLocks = ["process 4711 keeps locks"] })),
         ["leaking user"] = new(UserShare, "user 4101", Own(new() { ReachedShares = ["user 4101 has reached its share"] })),
         ["refused joiner"] = new(CutOff, "no route", Own(new() { RefusedLockManagers = [("jobs", "no route")] })),
         ["wrong MTU"] = new(LinkMtu, "do not reach n2", Own(new() { NarrowPaths = [(2, "10.0.0.2:7300")] })),
