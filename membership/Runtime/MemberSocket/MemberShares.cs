@@ -9,6 +9,9 @@ internal sealed class MemberShares(Func<uint, int> staysOf)
     /// <summary>Three quarters of the number of groups at which lockd creates no more.</summary>
     public const int MaxStays = 3072;
 
+    /// <summary>How far the cluster's own programs may exceed a limit: their user may run a program that leaks.</summary>
+    public const int Reserve = 128;
+
     private static readonly UserShare s_share = new(2048, UserShare.DefaultPercent);
 
     private readonly UserCounts<uint> _connections = new();
@@ -20,11 +23,12 @@ internal sealed class MemberShares(Func<uint, int> staysOf)
     public string[] Findings() => _findings.Current();
 
     /// <summary>Counts a connection until <see cref="Disconnect"/>, unless it returns a refusal.</summary>
-    public string? TryConnect(uint user)
+    public string? TryConnect(uint user, Func<string>? program = null)
     {
         (int own, int all) = _connections.Add(user, 1);
         bool isReached = IsReached(user, (own, all));
-        if (!isReached && all < s_share.Total)
+        if ((!isReached && all < s_share.Total)
+            || (own < s_share.Ceiling && all < s_share.Total + Reserve && IsOwn(program)))
         {
             return null;
         }
@@ -46,14 +50,20 @@ internal sealed class MemberShares(Func<uint, int> staysOf)
     }
 
     /// <summary>Null, or why the user may join no further group.</summary>
-    public string? RefusalOfJoin(uint user)
+    public string? RefusalOfJoin(uint user, Func<string>? program = null)
     {
-        bool IsFull() => staysOf(user) + _joins.Of(user).Own >= MaxStays;
-        return IsFull() ? $"{Note(user, "group memberships", IsFull)}, which is {MaxStays}; leave some groups" : null;
+        int Excess() => staysOf(user) + _joins.Of(user).Own - MaxStays;
+        int excess = Excess();
+        return excess < 0 || (excess < Reserve && IsOwn(program))
+            ? null
+            : $"{Note(user, "group memberships", () => Excess() >= 0)}, which is {MaxStays}; leave some groups";
     }
 
     /// <inheritdoc cref="LastingFindings.TakeReport"/>
     public void TakeReport(string finding) => _findings.TakeReport(finding);
+
+    // A process chooses its name, so the reserve guards against leaks and is bounded.
+    private static bool IsOwn(Func<string>? program) => program?.Invoke() is "lockd" or "clusterctl" or "cluster-dlmd";
 
     // Requests count only against their own user, because nothing refuses them.
     private bool IsReached(uint user, (int Own, int All) connections)

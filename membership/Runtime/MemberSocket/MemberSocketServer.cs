@@ -3,6 +3,7 @@ using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
 using Cluster.Client;
 using Cluster.Membership;
+using Cluster.Runtime.Processes;
 using Cluster.Runtime.Restarts;
 using Cluster.Transport;
 using Google.Protobuf;
@@ -129,7 +130,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         await Task.Yield();
         using var connection = new MemberConnection(socket, _host.Events, _host.Lease);
         PeerCredentials credentials = PeerCredentials.Of(socket);
-        string? excess = Shares.TryConnect(credentials.User);
+        string? excess = Shares.TryConnect(credentials.User, () => ProgramOf(credentials));
         try
         {
             if (excess is not null)
@@ -179,6 +180,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
             }
         }
     }
+
+    private static string ProgramOf(PeerCredentials client) =>
+        ProcessIdentity.Of(client.Process) is { } process ? ProcessFacts.NameOf(process) : "";
 
     private async Task ServeWatchAsync(MemberConnection connection, Hello hello)
     {
@@ -281,7 +285,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                         + "join when it runs again",
                 }),
                 ClientMessage.KindOneofCase.JoinGroup
-                    when !message.JoinGroup.Adopts && Shares.RefusalOfJoin(client.User) is { } excess =>
+                    when !message.JoinGroup.Adopts && Shares.RefusalOfJoin(client.User, () => ProgramOf(client)) is { } excess =>
                     Task.FromResult(new RequestResult { Request = message.JoinGroup.Request, Detail = excess }),
                 ClientMessage.KindOneofCase.JoinGroup => _requests.JoinAsync(session, message.JoinGroup, _stop.Token),
                 ClientMessage.KindOneofCase.Acknowledge => _requests.AcknowledgeAsync(session, message.Acknowledge, cancellation),

@@ -29,6 +29,22 @@ public sealed class MemberSharesTests
         Assert.Null(_shares.TryConnect(Other));
     }
 
+    [Theory]
+    [InlineData("lockd", 1, 256)]
+    [InlineData("clusterctl", 20, MemberShares.Reserve)]
+    public void The_clusters_own_programs_have_a_bounded_reserve_after_leaks(string program, int users, int reserve)
+    {
+        for (uint user = Leaks; user < Leaks + users;)
+        {
+            user += _shares.TryConnect(user, () => "python3") is null ? 0u : 1u;
+        }
+
+        _shares.CountRequest(Leaks, isJoin: true, 1);
+        Assert.Equal(reserve, Enumerable.Range(0, 300).Count(_ => _shares.TryConnect(Leaks, () => program) is null));
+        Assert.Null(_shares.RefusalOfJoin(Leaks, () => program));
+        Assert.NotNull(_shares.RefusalOfJoin(Leaks, () => "python3"));
+    }
+
     [Fact]
     public void A_join_counts_from_its_request()
     {
