@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Cluster.Client.Processes;
+using Cluster.Linux;
 
 namespace Cluster.Locks.UserSpace.Server;
 
@@ -30,8 +31,15 @@ internal sealed class HangProbe(Option<string> memberSocket) : SynchronousComman
             return 2;
         }
 
-        List<ProcessIdentity> killed = new HungMarks(path).KillMarked();
+        List<ProcessIdentity> killed = new HungMarks(path).KillMarked(mark => IsDaemons(mark, path));
         killed.ForEach(process => Console.WriteLine($"Killed process {process.Id}, which clusterd has found hung."));
         return killed.Count > 0 ? 1 : 0;
     }
+
+    // Other users may write to the folder, and could otherwise have any process of lockd's user killed.
+    private static bool IsDaemons(string mark, string socket) =>
+        Libc.statx(Libc.AT_FDCWD, mark, Libc.AT_SYMLINK_NOFOLLOW, Libc.STATX_BASIC_STATS, out Libc.FileStatus file) == 0
+        && Libc.statx(Libc.AT_FDCWD, socket, 0, Libc.STATX_BASIC_STATS, out Libc.FileStatus daemon) == 0
+        && (file.Mode & Libc.S_IFMT) == Libc.S_IFREG
+        && file.Owner == daemon.Owner;
 }

@@ -125,7 +125,7 @@ public sealed class ProcessEnderTests : IDisposable
             ender.Tick();
         }
 
-        Assert.Equal((isKilled, isKilled), (marks.KillMarked().Count == 1, ender.TakeNote(s_member).Length > 0));
+        Assert.Equal((isKilled, isKilled), (marks.KillMarked(_ => true).Count == 1, ender.TakeNote(s_member).Length > 0));
     }
 
     [Theory]
