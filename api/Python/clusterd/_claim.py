@@ -33,7 +33,8 @@ def _current_user(loop: object) -> object:
 def _may_be_released_elsewhere(request: Request) -> bool:
     """Whether the program has kept the HeldLock of a block, and has something else running that could release it."""
     is_kept = request.handle is not None and request.handle() is not None
-    return is_kept and (request.loop is not None or request.on_lost is not None or is_green() or threading.active_count() > 1)
+    has_tasks = request.loop is not None and len(asyncio.all_tasks()) > 1
+    return is_kept and (has_tasks or is_green() or threading.active_count() > 1)
 
 
 class Terms(NamedTuple):

@@ -83,6 +83,16 @@ class SessionTests(unittest.TestCase):
         threading.Timer(1.2, suspended.close).start()
         self.here.locks.acquire("nested").release()
 
+    def test_a_program_with_one_thread_is_refused_although_it_has_the_held_lock(self):
+        lines = self.here.output_of("""
+            try:
+                with locks.lock("alone") as held:
+                    locks.acquire("alone")
+            except RuntimeError as error:
+                print("reentrant" in str(error))
+            """)
+        self.assertEqual(["True"], lines)
+
     def test_a_block_may_wait_for_its_own_lock_that_another_thread_releases(self):
         with self.here.locks.lock("passed") as held:
             threading.Timer(1.3, held.release).start()
