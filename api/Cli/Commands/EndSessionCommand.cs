@@ -50,7 +50,10 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
             + (result.GetValue(_resource) is { } resource ? $"&name={Uri.EscapeDataString(resource)}" : "");
         (LockSessionsEndedDocument done, string text) =
             await api.DeleteAsync(path, ApiJson.Default.LockSessionsEndedDocument, cancellation).ConfigureAwait(false);
-        await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : Describe(done, space)).ConfigureAwait(false);
+        string words = result.GetValue(_resource) is { } name && done is { Ended: > 0, Missing: null }
+            ? $"Sessions that have lost '{name}': {done.Ended}. A lock passes on when the process releases it or exits."
+            : Describe(done, space);
+        await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : words).ConfigureAwait(false);
         return done is { Ended: > 0, Missing: null } ? ExitCode.Ok : ExitCode.Refused;
     }
 
