@@ -50,6 +50,13 @@ public sealed partial class ManPageTests(BuiltPackages packages)
                 page = $"{name}{line.TrimStart('#').Replace(' ', '-')}.{section}";
                 yield return (page, "SYNOPSIS");
             }
+            else if (line.StartsWith("Shared options: ", StringComparison.Ordinal))
+            {
+                foreach (string option in line.Split('`').Where(part => part.StartsWith('-')))
+                {
+                    yield return (page, option);
+                }
+            }
             else if (Term().Match(line) is { Success: true } row)
             {
                 yield return (page, row.Groups[1].Value);

@@ -25,11 +25,11 @@ public static class CommandPage
         }
 
         var text = new StringBuilder(kept[..(mark + Mark.Length)]);
-        Describe(text, root, "");
+        Describe(text, root, "", []);
         return ReferencePage.Check(program, text.ToString());
     }
 
-    private static void Describe(StringBuilder text, Command command, string path)
+    private static void Describe(StringBuilder text, Command command, string path, Dictionary<string, string> anchors)
     {
         if (path.Length > 0)
         {
@@ -37,19 +37,35 @@ public static class CommandPage
         }
 
         text.Append('\n').Append(Escape(command.Description)).Append('\n');
-        string[] rows =
-        [
-            .. command.Arguments.Where(argument => !argument.Hidden).Select(Row),
-            .. command.Options.Where(option => !option.Hidden && option is not (HelpOption or VersionOption)).Select(Row),
-        ];
-        if (rows.Length > 0)
+        List<string> rows = [.. command.Arguments.Where(argument => !argument.Hidden).Select(Row)];
+        List<string> shared = [];
+        foreach (Option option in command.Options.Where(each => !each.Hidden && each is not (HelpOption or VersionOption)))
+        {
+            // An option that several commands have is described at the first, to which the others link.
+            string row = Row(option);
+            if (path.Length == 0 || anchors.TryAdd(row, path.Replace(' ', '-')))
+            {
+                rows.Add(row);
+            }
+            else
+            {
+                shared.Add($"[`{option.Name}`](#{anchors[row]})");
+            }
+        }
+
+        if (rows.Count > 0)
         {
             text.Append("\n| argument | meaning |\n|---|---|\n").AppendJoin('\n', rows).Append('\n');
         }
 
+        if (shared.Count > 0)
+        {
+            text.Append("\nShared options: ").AppendJoin(", ", shared).Append(".\n");
+        }
+
         foreach (Command below in command.Subcommands.Where(below => !below.Hidden))
         {
-            Describe(text, below, $"{path} {below.Name}".TrimStart());
+            Describe(text, below, $"{path} {below.Name}".TrimStart(), anchors);
         }
     }
 
