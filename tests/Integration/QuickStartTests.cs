@@ -15,12 +15,11 @@ public sealed class QuickStartTests(DebianPackage package)
     public async Task The_commands_of_the_page_work_word_for_word()
     {
         Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
-        Assert.SkipUnless(IpmiSimProcess.Installed, Programs.Missing("ipmi_sim"));
         string file = await package.GetAsync();
         using TemporaryFolder folder = new();
         File.Copy(file, folder[Path.GetFileName(file)]);
 
-        // The page's ports are free in there, and what is left running when a command fails ends with it.
+        // What is left running when a command fails ends with the namespace.
         using NetworkNamespace machine = NetworkNamespace.Create("quick-start");
         string script = folder.Script("quick-start", $"""
             #!/bin/bash
@@ -37,7 +36,8 @@ public sealed class QuickStartTests(DebianPackage package)
         string output = await File.ReadAllTextAsync(folder["output"], TestContext.Current.CancellationToken);
         Assert.True(result.ExitCode == 0, $"exit code {result.ExitCode}\n{output}");
         TestContext.Current.TestOutputHelper?.WriteLine(output);
-        Assert.Contains("Every running node with a device can be fenced", output, StringComparison.Ordinal);
+        string readiness = ManualBlock.In("text").First(block => block.Page == "docs/operating/quick-start.md").Code;
+        Assert.All(readiness.Split('\n'), line => Assert.Contains(line, output, StringComparison.Ordinal));
         Match tokens = Regex.Match(output, @"(?s)n3 has token (\d+).*n1 has to wait.*n1 has token (\d+)");
         Assert.True(tokens.Success, output);
         ulong[] values = [.. tokens.Groups.Values.Skip(1).Select(group => group.Value).Select(ulong.Parse)];

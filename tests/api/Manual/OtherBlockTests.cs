@@ -15,6 +15,7 @@ public sealed class OtherBlockTests
         ("docs/fencing/webhook.md", "http", 1), // WebhookAgentTests
         ("docs/operating/archive.md", "sql", 2), // QueryTests
         ("docs/operating/file-systems.md", "", 1), // FileSystemPageTests
+        ("docs/operating/quick-start.md", "text", 3), // QuickStartTests
 
         // No test uses these: a diagram, two log lines, an AppArmor profile, a drop-in and a proxy's variables.
         ("docs/operating/concepts.md", "", 1),

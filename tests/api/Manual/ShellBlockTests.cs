@@ -15,7 +15,7 @@ public sealed class ShellBlockTests
         ["LockCommandTests"] = "developing/shell",
         ["PythonClientTests"] = "developing/python",
         ["PythonMemberTests"] = "reference/member-protocol",
-        ["QuickStartTests"] = "operating/quick-start:5",
+        ["QuickStartTests"] = "operating/quick-start:4",
         ["WorkerInstallTests"] = "operating/kubernetes-workers:2",
         ["GuideTests"] = "operating/kubernetes:3",
         ["FencingPageTests"] = "fencing/agents fencing/devices:2 fencing/drill fencing/evidence fencing/exec fencing/ipmi "

@@ -80,12 +80,13 @@ public sealed class MutantTests
     }
 
     [Fact]
-    public void The_manual_lists_all_mutants_in_their_order_with_what_they_break()
+    public void The_manual_lists_each_mutant_that_is_caught_by_other_rules_than_its_promises()
     {
         IEnumerable<string> rows = File.ReadLines(Path.Combine(Root(), "docs", "internals", "mutants.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal));
 
-        Assert.Equal(Mutant.All.Select(mutant => $"| `{mutant.Name}` | {mutant.Promise} |{OtherRules(mutant)} |"), rows);
+        IEnumerable<Mutant> exceptions = Mutant.All.Where(mutant => OtherRules(mutant).Length > 0);
+        Assert.Equal(exceptions.Select(mutant => $"| `{mutant.Name}` | {mutant.Promise} |{OtherRules(mutant)} |"), rows);
 
         static string OtherRules(Mutant mutant) =>
             mutant.Rules.SequenceEqual(mutant.Promises) ? "" : $" {string.Join(", ", mutant.Rules)}";
