@@ -2,9 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Input;
-using Cluster.Api.Planning.Supervision;
-using Cluster.Fencing;
 using Cluster.Membership;
 
 namespace Cluster.Api.Cli.Export;
@@ -90,7 +87,7 @@ internal sealed class ExportDocument
             ["listFromDevice"] = targets.ListedByDevice ? JsonValue.Create(true) : null,
             ["parameters"] = MapOf(device.Parameters.ToDictionary(pair => pair.Key), pair => Guarded(
                 pair.Value,
-                SecretNames.IsLikely(pair.Key) && pair.Value.Length > 0 && !SecretSource.IsReference(pair.Value),
+                ExportSecrets.InDeviceParameter(pair.Key, pair.Value),
                 $"parameter '{pair.Key}' of device {name}")),
             ["plugs"] = MapOf(device.Plugs, plugs => Texts(plugs)),
             ["level"] = device.Level ?? 1,
@@ -123,7 +120,9 @@ internal sealed class ExportDocument
             spelled[name] = value switch
             {
                 JsonObject map when key == "parameters" => MapOf(map.ToDictionary(pair => pair.Key), pair => Guarded(
-                    $"{pair.Value}", ServiceSecrets.IsLikely(pair.Key, $"{pair.Value}"), $"parameter '{pair.Key}' of {owner}")),
+                    $"{pair.Value}",
+                    ExportSecrets.InParameter(pair.Key, $"{pair.Value}"),
+                    $"parameter '{pair.Key}' of {owner}")),
                 JsonObject map when key != "secrets" => Spelled(map, owner),
                 JsonArray words when key is "start" or "stop" or "check" =>
                     Arguments([.. words.Select(word => $"{word}")], owner),
@@ -136,12 +135,8 @@ internal sealed class ExportDocument
         return Pruned(spelled);
     }
 
-    private JsonArray Arguments(string[] words, string owner) => ListOf(words.Select((word, at) =>
-    {
-        bool isValue = at > 0 && words[at - 1].StartsWith('-') && !words[at - 1].Contains('=', StringComparison.Ordinal)
-            && !word.StartsWith('-');
-        return Guarded(word, ServiceSecrets.IsLikely(isValue ? words[at - 1] : "", word), $"an argument of {owner}");
-    }));
+    private JsonArray Arguments(string[] words, string owner) =>
+        ListOf(words.Select((word, at) => Guarded(word, ExportSecrets.InArgument(words, at), $"an argument of {owner}")));
 
     /// <summary>A list stands for a secret, because no reader takes that for a value: it can't be applied by mistake.</summary>
     private JsonNode? Guarded(string value, bool isSecret, string place)
