@@ -56,6 +56,10 @@ public sealed class NotificationTests
     });
 
     [Fact]
+    public Task A_shutdown_gives_none() =>
+        ExpectAsync(cluster => RunningCluster.CtlAsync(cluster.Nodes[0], "shutdown", "--yes", "--who", "ada"));
+
+    [Fact]
     public async Task An_upgrade_gives_none()
     {
         Assert.SkipUnless(AlertStack.Installed, AlertStack.Missing);

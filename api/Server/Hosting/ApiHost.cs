@@ -111,6 +111,7 @@ internal static class ApiHost
         builder.Services.AddSingleton(services => new LockMetrics(
             cluster, services.GetRequiredService<IMeterFactory>().Create(OwnMeter), services.GetRequiredService<MetricsCollector>()));
         builder.Services.AddSingleton<MetricsScrape>();
+        builder.Services.AddSingleton(new ShutdownNotice());
 
         WebApplication app = builder.Build();
         // Listens from the start, not from the first scrape: what happened before it would be missing.
@@ -208,6 +209,12 @@ internal static class ApiHost
         Meter meter = services.GetRequiredService<IMeterFactory>().Create(OwnMeter);
         services.GetRequiredService<ClusterMetrics>();
         services.GetRequiredService<LockMetrics>();
+        ShutdownNotice shutdown = services.GetRequiredService<ShutdownNotice>();
+        meter.CreateObservableGauge(
+            "cluster.shutdown.timestamp",
+            () => shutdown.Timestamp,
+            "s",
+            "When this daemon received the order to shut the cluster down, in seconds since 1970; 0 without one");
         meter.CreateObservableGauge(
             "cluster.api.certificate.expiry.timestamp",
             () => certificate is null ? [] : new[] { new Measurement<long>(certificate.NotAfter.ToUnixTimeSeconds()) },

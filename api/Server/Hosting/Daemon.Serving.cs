@@ -6,6 +6,7 @@ using Cluster.Api.Server.Hosting.Memory;
 using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Joining;
 using Cluster.Api.Server.Journal;
+using Cluster.Api.Server.Metrics;
 using Cluster.Api.Server.Reports;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
@@ -67,7 +68,8 @@ internal sealed partial class Daemon
         // The first socket error makes the runtime index all method names, which would cost every node 30 ms when a voter dies.
         _ = Environment.StackTrace;
         Task heap = HeapKeeper.RunAsync(following.Token);
-        Task shutdown = ShutdownWatch.RunAsync(runtime, leaving.Ask, log, following.Token);
+        Task shutdown = ShutdownWatch.RunAsync(
+            runtime, app.Services.GetRequiredService<ShutdownNotice>(), leaving.Ask, log, following.Token);
         Task differences = Settings.FileSettingsWarning.RunAsync(_configuration, runtime, log, following.Token);
         _restarter = restarter;
         LogServing(log, string.Join(", ", app.Urls));

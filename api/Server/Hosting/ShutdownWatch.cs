@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Api.Server.Metrics;
 using Cluster.Linux;
 using Cluster.Runtime;
 
@@ -16,7 +17,8 @@ internal static partial class ShutdownWatch
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_systemctlTimeout = TimeSpan.FromSeconds(30);
 
-    public static async Task RunAsync(NodeRuntime runtime, Action stop, ILogger log, CancellationToken cancellation)
+    public static async Task RunAsync(
+        NodeRuntime runtime, ShutdownNotice notice, Action stop, ILogger log, CancellationToken cancellation)
     {
         try
         {
@@ -24,16 +26,29 @@ internal static partial class ShutdownWatch
             while (true)
             {
                 Task applied = runtime.NextApplied;
-                (bool isOrdered, bool isInGroup) = await runtime
-                    .ReadAsync(static (node, _) => (node.IsShuttingDown, node.IsShuttingDown && node.IsInGroup), cancellation)
-                    .ConfigureAwait(false);
-                if (isOrdered && !wasOrdered)
+                (bool isOrdered, bool isInGroup, bool hasLeft) = await runtime.ReadAsync(
+                    static (node, _) => (node.IsShuttingDown, node.IsShuttingDown && node.IsInGroup, node.HasLeft),
+                    cancellation).ConfigureAwait(false);
+                if (isOrdered && notice.Timestamp == 0)
                 {
                     LogOrdered(log);
-                    if (await TryStopUnitAsync(log, cancellation).ConfigureAwait(false))
-                    {
-                        return;
-                    }
+                    notice.Begin(DateTimeOffset.UtcNow, Environment.TickCount64);
+                }
+                else if (!isOrdered && !hasLeft)
+                {
+                    notice.Cancel();
+                }
+
+                // The drain goes on meanwhile, and a signal stops the daemon without this wait.
+                if (notice.AwaitsScrape(Environment.TickCount64))
+                {
+                    await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+                    continue;
+                }
+
+                if (isOrdered && !wasOrdered && await TryStopUnitAsync(log, cancellation).ConfigureAwait(false))
+                {
+                    return;
                 }
 
                 if (isOrdered && !isInGroup)

@@ -2,12 +2,16 @@
 #
 # Every node tells of the whole cluster. What a node without quorum tells may be old, so for what concerns others only quorate nodes count; one alert comes of all that say the same.
 # The clusters that one Prometheus watches are told apart by 'job' and 'namespace'.
+# After 'clusterctl shutdown', the daemons get five minutes to stop, and the cluster may be silent until a daemon starts.
 groups:
   - name: cluster-quorum
     rules:
       - alert: ClusterNotScraped
         expr: |
           (group by (job, namespace) (last_over_time(cluster_quorate[1d])) unless on (job, namespace) group by (job, namespace) (cluster_quorate))
+          unless on (job, namespace) (
+            max by (job, namespace) (last_over_time(cluster_shutdown_timestamp_seconds[1d]))
+            > max by (job, namespace) (last_over_time(process_start_time_seconds[1d])))
           or absent(last_over_time(cluster_quorate[1d]))
         for: 2m
         labels: { severity: critical }
@@ -17,7 +21,9 @@ groups:
           runbook_url: docs/alerts.md#clusternotscraped
 
       - alert: ClusterNoQuorum
-        expr: max by (job, namespace) (cluster_quorate) == 0
+        expr: |
+          max by (job, namespace) (cluster_quorate) == 0
+          unless on (job, namespace) time() - (cluster_shutdown_timestamp_seconds > 0) < 300
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -36,7 +42,9 @@ groups:
           runbook_url: docs/alerts.md#clusterwaitsforall
 
       - alert: ClusterNodeWithoutQuorum
-        expr: cluster_quorate == 0 and on (job, namespace) max by (job, namespace) (cluster_quorate) == 1
+        expr: |
+          cluster_quorate == 0 and on (job, namespace) max by (job, namespace) (cluster_quorate) == 1
+          unless on (job, namespace) time() - (cluster_shutdown_timestamp_seconds > 0) < 300
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -287,6 +295,7 @@ groups:
           max by (job, namespace, name) (
             cluster_service_enabled == 1 and on (job, namespace, instance) cluster_quorate == 1
             unless on (job, namespace, instance, name) cluster_service_state{state=~"running|blocked"} == 1)
+          unless on (job, namespace) time() - (cluster_shutdown_timestamp_seconds > 0) < 300
         for: 2m
         labels: { subject: "{{ $labels.name }}", severity: critical }
         annotations:
@@ -426,7 +435,7 @@ groups:
           description: The history in PostgreSQL was modified, or the database is a new one or an old backup. Archiving continues. Run 'clusterctl history verify'.
           runbook_url: docs/alerts.md#clusterarchivebroken
 
-  # These rules name no cause, so every item of the status raises one. alertmanager.yaml removes the duplicates.
+  # These rules select no cause, so every item of the status raises one. alertmanager.yaml removes the duplicates.
   - name: cluster-status
     rules:
       - alert: ClusterNodeFenced
@@ -441,7 +450,11 @@ groups:
           runbook_url: docs/alerts.md#clusternodefenced
 
       - alert: ClusterWorkStopped
-        expr: max by (job, namespace, cause, subject) (cluster_attention{kind="cause",level="serious"})
+        expr: |
+          max by (job, namespace, cause, subject) (cluster_attention{kind="cause",level="serious"})
+          unless on (job, namespace, cause) (
+            cluster_attention{cause=~"no-quorum|not-joined|service-waiting"}
+            and on (job, namespace) time() - (cluster_shutdown_timestamp_seconds > 0) < 300)
         for: 1m
         labels: { severity: critical }
         annotations:

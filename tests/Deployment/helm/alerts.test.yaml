@@ -705,3 +705,47 @@ tests:
       - expr: 'count by (alertname, subject) (ALERTS{alertstate="pending"})'
         eval_time: 30m
         exp_samples: [{ labels: '{alertname="ClusterPlannedWorkOverdue",subject="n3"}', value: 1 }]
+  - name: a shutdown is silent, but an outage after the next start is not
+    interval: 1m
+    input_series:
+      - series: 'cluster_quorate{job="cluster",instance="n1"}'
+        values: '1 1 1 1 0 0 stale _ _ _ 1 stale'
+      - series: 'cluster_quorate{job="cluster",instance="n2"}'
+        values: '1 0 0 0 stale'
+      - series: 'cluster_shutdown_timestamp_seconds{job="cluster",instance="n1"}'
+        values: '0 50x4 stale _ _ _ 0 stale'
+      - series: 'cluster_shutdown_timestamp_seconds{job="cluster",instance="n2"}'
+        values: '0 50x2 stale'
+      - series: 'process_start_time_seconds{job="cluster",instance="n1"}'
+        values: '1x5 stale _ _ _ 590 stale'
+      - series: 'cluster_service_enabled{name="web",job="cluster",instance="n1"}'
+        values: '1x5 stale'
+      - series: 'cluster_attention{cause="service-waiting",subject="web",kind="cause",level="serious",job="cluster",instance="n1"}'
+        values: '_ 1x4 stale'
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: []
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 9m
+        exp_samples: []
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 14m
+        exp_samples: [{ labels: '{alertname="ClusterNotScraped"}', value: 1 }]
+  - name: a shutdown that does not end
+    interval: 1m
+    input_series:
+      - series: 'cluster_quorate{job="cluster",instance="n1"}'
+        values: '0x8'
+      - series: 'cluster_shutdown_timestamp_seconds{job="cluster",instance="n1"}'
+        values: '1x8'
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: []
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{ labels: '{alertname="ClusterNoQuorum"}', value: 1 }]

@@ -50,9 +50,15 @@ internal static class HealthEndpoints
             : throw Problems.NotReady($"Node {self.Node} holds no lease. {leader}");
     }
 
-    private static Task GetMetricsAsync(HttpResponse response, MetricsScrape scrape, CancellationToken cancellation)
+    private static async Task GetMetricsAsync(
+        HttpResponse response, MetricsScrape scrape, ShutdownNotice shutdown, CancellationToken cancellation)
     {
         response.ContentType = MetricsCollector.ContentType;
-        return scrape.WriteAsync(response.BodyWriter, cancellation);
+        long began = Environment.TickCount64;
+        await scrape.WriteAsync(response.BodyWriter, cancellation).ConfigureAwait(false);
+        if (response.HttpContext.Request.Headers.ContainsKey(ShutdownNotice.ScraperHeader))
+        {
+            shutdown.Scraped($"{response.HttpContext.Connection.RemoteIpAddress}", began);
+        }
     }
 }
