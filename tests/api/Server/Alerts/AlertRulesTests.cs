@@ -33,8 +33,9 @@ public sealed partial class AlertRulesTests
     {
         SkipWithoutPromtool();
         string tests = MetricsPage.InRepository("tests/Deployment/helm/alerts.test.yaml");
-        await PromtoolAsync("test", "rules", tests);
-        string text = await File.ReadAllTextAsync(tests);
+        string longTests = MetricsPage.InRepository("tests/Deployment/helm/alerts-long.test.yaml");
+        await PromtoolAsync("test", "rules", tests, longTests);
+        string text = await File.ReadAllTextAsync(tests) + await File.ReadAllTextAsync(longTests);
         Assert.All(await AlertsAsync(), alert => Assert.Contains($"alertname=\"{alert}\"", text, StringComparison.Ordinal));
     }
 
