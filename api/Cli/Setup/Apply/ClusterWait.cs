@@ -160,7 +160,7 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
                 await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
             return ((await obstacle(cluster).ConfigureAwait(false))?.TrimEnd('.'), code);
         }
-        catch (CliException error) when (error.Code == ExitCode.Unreachable)
+        catch (CliException error) when (error.Code == ExitCode.Unreachable || error.ProblemType == ProblemTypes.NotLive)
         {
             return (error.Message.TrimEnd('.'), error.Code);
         }
