@@ -42,6 +42,7 @@ internal static class ParameterSchemas
         "only" => Words("used", "contended", "orphaned"),
         "wait" => new OpenApiSchema { Type = JsonSchemaType.String, Pattern = DurationText.Pattern },
         "who" => Text(LongestWho),
+        "Cluster-Who" => Text(LongestWho * "%E2%82%AC".Length),
         "Idempotency-Key" => new OpenApiSchema { Type = JsonSchemaType.String, MinLength = 1, MaxLength = QueryValues.LongestKey, Pattern = "^[!-~]+$" },
         "confirm" or "node" or "target" => Text(PeerName.LongestName),
         "name" or "space" or "id" or "agent" or "cursor" or "after" or "accept" or "If-Match" or "If-None-Match" or "Last-Event-ID" => Text(LongestPath),
