@@ -10,13 +10,14 @@ public static class SystemCommand
 
     /// <summary>Runs it and returns what it printed.</summary>
     /// <exception cref="InvalidOperationException">It is not there, it failed, or it did not end; the message holds what it said.</exception>
-    public static string Run(string program, IEnumerable<string> arguments, string? input = null)
+    public static string Run(string program, IEnumerable<string> arguments, string? input = null, TimeSpan? timeout = null)
     {
+        TimeSpan limit = timeout ?? s_limit;
         var start = new ProcessStartInfo(Programs.Find(program) ?? program, arguments);
         string command = $"'{program} {string.Join(' ', start.ArgumentList)}'";
         (int code, string output, string error) =
-            ChildProcess.RunAsync(start, input ?? "", s_limit, killTree: false).GetAwaiter().GetResult()
-            ?? throw new InvalidOperationException($"{command} did not end within {s_limit.TotalSeconds} s");
+            ChildProcess.RunAsync(start, input ?? "", limit, killTree: false).GetAwaiter().GetResult()
+            ?? throw new InvalidOperationException($"{command} did not end within {limit.TotalSeconds} s");
         return code == 0
             ? output
             : throw new InvalidOperationException(

@@ -13,7 +13,7 @@ public sealed class CompletionTests
     [InlineData("clusterctl --json sta", "status")]
     [InlineData("clusterctl drain n1 --end --wa", "--wait")]
     [InlineData("clusterctl completion ", "bash fish zsh")]
-    [InlineData("clusterctl history --kind ", "fence group history node settings")]
+    [InlineData("clusterctl history --kind ", "action fence group history node service settings token")]
     [InlineData("clusterctl fence n", "n1 n2 n3")]
     [InlineData("clusterctl history --node n", "n1 n2 n3")]
     [InlineData("clusterctl --endpoint=http://127.0.0.1:1 fence n", "")]

@@ -126,8 +126,12 @@ public sealed class ScheduledNodeTests : IAsyncLifetime
     {
         string seen = "";
         await Eventually.Holds(
-            async () => (seen = await nodes.GetAsync(0, "/v1/fencing/operations"))
-                .Contains($"\"{outcome}\"", StringComparison.Ordinal),
+            async () =>
+            {
+                using HttpResponseMessage response = await nodes.SendAsync(0, HttpMethod.Get, "/v1/fencing/operations");
+                seen = await response.Content.ReadAsStringAsync();
+                return response.IsSuccessStatusCode && seen.Contains($"\"{outcome}\"", StringComparison.Ordinal);
+            },
             $"an attempt that ends as {outcome}",
             () => seen);
     }

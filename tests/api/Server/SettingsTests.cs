@@ -25,7 +25,7 @@ public sealed class SettingsTests
         SettingsDocument settings = JsonSerializer.Deserialize(await response.Content.ReadAsStringAsync(), ApiJson.Default.SettingsDocument)!;
         Assert.Equal((1ul, "configuration of n1", "lan", 700u), (settings.Version, settings.Who, settings.Values.Timing!.Profile, settings.Values.Timing.LeaseMs));
         Assert.All(SettingsKeys.Flatten(settings.Values), each => Assert.NotNull(each.Value));
-        Assert.Equal(34, SettingsKeys.Flatten(settings.Values).Count);
+        Assert.Equal(35, SettingsKeys.Flatten(settings.Values).Count);
         Assert.Empty(SettingsKeys.Flatten(settings.Given));
     }
 

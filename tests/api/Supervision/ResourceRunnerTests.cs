@@ -72,7 +72,7 @@ public sealed class ResourceRunnerTests : IDisposable
     {
         Agent($"echo 'ocf-exit-reason:no disk' >&2; echo more; exit {code}");
 
-        Assert.Equal(new ResourceResult(outcome, "no disk"), await RunAsync(s_toy, action));
+        Assert.Equal(new ResourceResult(outcome, "no disk") { IsDegraded = code == 190 }, await RunAsync(s_toy, action));
     }
 
     [Fact]

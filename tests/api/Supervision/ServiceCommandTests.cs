@@ -181,12 +181,16 @@ public sealed class ServiceCommandTests : IDisposable
         var programs = new ResourcePrograms("/usr/lib/ocf", new SecretSource(_folder.Path), _ => null);
         Assert.SkipUnless(File.Exists(programs.PathOf(agent)), $"{agent} is not installed");
 
+        // Under its own provider, an agent that needs Pacemaker is refused before its metadata is read.
+        string real = programs.PathOf(agent);
+        agent = agent.Replace(":pacemaker:", ":trial:", StringComparison.Ordinal);
+
         // Only the metadata is real, because this machine lacks what the agents would validate.
         var copies = new ResourcePrograms(_folder.Path, new SecretSource(_folder.Path), _ => null);
         Directory.CreateDirectory(Path.GetDirectoryName(copies.PathOf(agent))!);
         _folder.Script(
             Path.GetRelativePath(_folder.Path, copies.PathOf(agent)),
-            $"#!/bin/sh\n[ $1 != meta-data ] || OCF_ROOT=/usr/lib/ocf {programs.PathOf(agent)} meta-data\n");
+            $"#!/bin/sh\n[ $1 != meta-data ] || OCF_ROOT=/usr/lib/ocf {real} meta-data\n");
         var reviewer = new ServiceReviewer(copies);
         _cluster.Supervise("n1");
         _cluster.OnInspect = (_, question) => reviewer.Answer(question);

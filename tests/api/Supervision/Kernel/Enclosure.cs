@@ -45,7 +45,8 @@ internal static class Enclosure
     }
 
     /// <summary>Fails if one of the commands does.</summary>
-    public static string Shell(string commands) => SystemCommand.Run("bash", [s_script, commands]).Trim();
+    public static string Shell(string commands) =>
+        SystemCommand.Run("bash", [s_script, commands], timeout: Eventually.Deadline).Trim();
 
     /// <summary>A real agent, with parameters as <c>NAME=VALUE</c>. The last one of a name counts.</summary>
     public static ResourceOrder Agent(string type, params string[] parameters) => OrderFor(new ResourceSpec
