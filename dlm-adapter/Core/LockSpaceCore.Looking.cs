@@ -22,6 +22,9 @@ public sealed partial class LockSpaceCore
         _mover.TreesTaken,
         _mover.TreesMoving);
 
+    /// <summary>Its locks, resources and directory entries. Any thread may read it, and it may lag.</summary>
+    internal long EntryCount => (long)_requester.LockCount + _table.LockCount + _table.ResourceCount + _directory.Count;
+
     /// <summary>How many of the resources mastered here have somebody waiting for them.</summary>
     public int ContendedCount => _table.ContendedCount;
 

@@ -62,7 +62,7 @@ public sealed partial class LockSpaceCore
         var usage = new TreeUsage(_view, _table, _directory);
         _master = new ResourceMaster(_view, _table, _channel, _directory, _answers, usage);
         _idle = new IdleResources(_view, _table, _directory, _routes);
-        _sender = new OperationSender(_view, locks, _routes, _channel, _directory, _master, _answers);
+        _sender = new OperationSender(_view, locks, _routes, waits, _channel, _directory, _master, _answers);
         _requester = new Requester(_view, locks, _routes, waits, _answers, _sender, _table.MaxDepth);
         _view.Abilities.Require(Abilities.Ranges, _requester.UsesRanges);
 
@@ -117,6 +117,12 @@ public sealed partial class LockSpaceCore
     /// Ask again after each input.
     /// </summary>
     public MonotonicTime? NextTick => State == LockSpaceState.Ended ? null : _view.NextTick;
+
+    /// <summary>Work is left for the next <see cref="Tick"/>, which should come as soon as others have had their turn.</summary>
+    internal bool HasBacklog => State != LockSpaceState.Ended && _view.Slice.HasBacklog;
+
+    /// <inheritdoc cref="WorkSlice.Visited"/>
+    internal int Visited => _view.Slice.Visited;
 
     /// <summary>
     /// The generation is over. Who was departed keeps what it held, and what it mastered has no master, until the next start has been recovered.
@@ -186,7 +192,6 @@ public sealed partial class LockSpaceCore
         _recovery.BeginGeneration();
         _master.BeginGeneration();
         _mover.BeginGeneration();
-        _routes.BeginGeneration();
         _directory.BeginGeneration();
         _answers.BeginGeneration();
         _search.BeginGeneration();
@@ -218,6 +223,9 @@ public sealed partial class LockSpaceCore
 
         _view.Disarm();
         Enter(now);
+        _view.Slice.HasBacklog = false;
+        _recovery.Tick();
+        _master.Tick();
         _search.Tick();
         _mover.Tick();
         _witness.Tick();
@@ -293,6 +301,7 @@ public sealed partial class LockSpaceCore
     {
         LockSpaceView view = _view;
         view.Advance(now);
+        view.Slice.Visited = 0;
         _table.Now = view.Now;
         if (view.State == LockSpaceState.Ended || !view.HoldsLease(view.Now))
         {

@@ -88,6 +88,11 @@ public sealed record LockSpaceOptions
     /// <summary>Deliberate faults in range locks, for tests only.</summary>
     public RangeMutations RangeMutations { get; init; }
 
+    internal RecoveryMutations RecoveryMutations { get; init; }
+
+    /// <summary>See <see cref="WorkSlice"/>. A shell that sets it ticks while <see cref="LockSpaceCore.HasBacklog"/>.</summary>
+    internal int SliceSize { get; init; } = int.MaxValue;
+
     /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
     internal static void Check(LockSpaceOptions options)
     {

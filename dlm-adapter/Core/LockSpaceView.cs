@@ -27,6 +27,8 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
 
     public MeshLimit MeshLimit => field ??= new MeshLimit(this);
 
+    public WorkSlice Slice => field ??= new WorkSlice(this);
+
     /// <summary>The generation's policy, directory or lowest slot; see <see cref="PolicySwitch"/>.</summary>
     public MasteringPolicy Policy { get; set; } =
         options.Policy == MasteringPolicy.Directory ? MasteringPolicy.Directory : MasteringPolicy.LowestSlot;

@@ -91,6 +91,19 @@ internal sealed class PendingWaits(LockSpaceView view)
         _waitPool.Push(wait);
     }
 
+    /// <summary>The numbers of the locks that wait, in ascending order.</summary>
+    public List<ulong> Numbers()
+    {
+        List<ulong> numbers = [];
+        for (PendingWait? wait = _firstWait; wait is not null; wait = wait.Next)
+        {
+            numbers.Add(wait.Lock!.Number);
+        }
+
+        numbers.Sort();
+        return numbers;
+    }
+
     public void Clear()
     {
         _firstWait = null;

@@ -9,10 +9,18 @@ internal sealed class IdleResources(LockSpaceView view, LockTable table, Resourc
     public void GiveBack()
     {
         LockSpaceOptions options = view.Options;
-        while (view.MayServe
-            && table.TryGetLongestIdle(out ResourceName resource, out var since)
-            && since + options.IdleResource <= view.Now)
+        while (view.MayServe && table.EarliestIdle is not null && view.Slice.TryVisit())
         {
+            if (!table.TryGetFirstIdle(out ResourceName resource, out MonotonicTime since))
+            {
+                continue;
+            }
+
+            if (since + options.IdleResource > view.Now)
+            {
+                break;
+            }
+
             // The answer to a lookup under way may name this member as master: it would count for more than a Forget that the
             // directory gets after it.
             Route? route = routes.Find(resource);
@@ -35,7 +43,7 @@ internal sealed class IdleResources(LockSpaceView view, LockTable table, Resourc
             directory.GiveBack(resource, table.TokenCounter);
         }
 
-        if (table.TryGetLongestIdle(out _, out var next))
+        if (table.EarliestIdle is { } next)
         {
             view.Arm(MonotonicTime.Max(next + options.IdleResource, view.Now + options.AcknowledgeAfter));
         }

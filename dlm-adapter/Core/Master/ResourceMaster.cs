@@ -16,6 +16,7 @@ internal sealed class ResourceMaster(
 {
     private readonly Queue<(MemberId From, LockMessageBody Body)> _deferred = new();
     private TreeMover _mover = null!;
+    private IEnumerator<int>? _endOfPass;
     private bool _passDue;
     private bool _draining;
 
@@ -35,6 +36,7 @@ internal sealed class ResourceMaster(
     /// <summary>The directory is built anew, so what concerns the old one is void; so is what departed members asked.</summary>
     public void BeginGeneration()
     {
+        _endOfPass = null;
         Withheld.ReturnTo(_deferred);
         for (int left = _deferred.Count; left > 0; left--)
         {
@@ -64,6 +66,8 @@ internal sealed class ResourceMaster(
             ServeDeferred();
         }
     }
+
+    public void Tick() => view.Slice.TryFinish(ref _endOfPass);
 
     public void Clear()
     {
@@ -101,7 +105,9 @@ internal sealed class ResourceMaster(
         if (_passDue)
         {
             _passDue = false;
-            table.GrantAfterRecovery();
+            table.PassContended();
+            _endOfPass = WorkSlice.Walk(() => table.RootCount, table.EndPassAt).GetEnumerator();
+            Tick();
             DrainTable();
         }
 
@@ -213,7 +219,8 @@ internal sealed class ResourceMaster(
         table.Completions.Clear();
         table.Notices.Clear();
         _draining = false;
-        if (table.TryGetLongestIdle(out _, out var since))
+        _ = table.TryGetFirstIdle(out _, out _);
+        if (table.EarliestIdle is { } since)
         {
             view.Arm(since + view.Options.IdleResource);
         }

@@ -34,6 +34,10 @@ internal sealed class LockSpaceRecovery(
     UnfencedLocks unfenced)
 {
     private readonly PhaseBarrier _barrier = new(view, channel, peers);
+    private readonly MasteredTrees _trees = new(view, table, channel, directory);
+
+    // What is left of this member's part of the phase.
+    private IEnumerator<int>? _part;
     private RecoveryPhase _phase;
     private MonotonicTime _phaseSince;
     private int _peersDone;
@@ -50,6 +54,7 @@ internal sealed class LockSpaceRecovery(
     public void BeginGeneration()
     {
         _departed = [];
+        _part = null;
         BeginPhase(RecoveryPhase.Introduction);
         _barrier.BeginGeneration();
         remastering.BeginGeneration();
@@ -71,10 +76,6 @@ internal sealed class LockSpaceRecovery(
             table.DropAll();
             peers.NoteOwnLocksDropped();
         }
-
-        DropUnfinishedAdoptions();
-        table.PurgeOwners(owner => !view.IsMember(owner) && !view.IsUnfenced(owner));
-        table.DropIdle();
     }
 
     public void OnIntroduction(MemberId from, LockMessageBody.Introduction introduction)
@@ -179,6 +180,14 @@ internal sealed class LockSpaceRecovery(
         }
     }
 
+    public void Tick()
+    {
+        if (_part is not null)
+        {
+            PassBarriers();
+        }
+    }
+
     public void PassBarriers()
     {
         if (_phase == RecoveryPhase.Introduction && AllHaveDone())
@@ -195,10 +204,14 @@ internal sealed class LockSpaceRecovery(
             remastering.Inherited.Declare();
             _barrier.Choose();
             unsettled.TellPeers(_barrier.Collectors);
-            TellDirectory();
             unfenced.Testimonies.SendToPeers();
             unfenced.Testimonies.Relay(_barrier.Collectors);
-            _barrier.Reach(_phase);
+            _part = _trees.Tidy().Concat(_trees.TellDirectory()).GetEnumerator();
+        }
+
+        if (!TryFinishPart())
+        {
+            return;
         }
 
         if (_phase == RecoveryPhase.Directory)
@@ -217,8 +230,11 @@ internal sealed class LockSpaceRecovery(
             _barrier.Pass();
             BeginPhase(RecoveryPhase.Locks);
             unsettled.TellNewMasters(remastering.UsedTrees());
-            remastering.TellMasters();
-            _barrier.Reach(_phase);
+            _part = remastering.TellMasters().GetEnumerator();
+            if (!TryFinishPart())
+            {
+                return;
+            }
         }
 
         bool isComplete = _phase == RecoveryPhase.Locks && AllHaveDone();
@@ -235,20 +251,15 @@ internal sealed class LockSpaceRecovery(
     }
 
     /// <summary>Since when the current phase waits for the peer's part; null when it does not.</summary>
-    public MonotonicTime? AwaitedSince(MemberId peer) => IsRecovering && !HasDone(peer) ? _phaseSince : null;
-
-    private void DropUnfinishedAdoptions()
-    {
-        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.KeepUnfinishedAdoptions))
-        {
-            return;
-        }
-
-        table.DropAdoptedAfter(view.LastCompleted);
-    }
+    public MonotonicTime? AwaitedSince(MemberId peer) => IsRecovering && _part is null && !HasDone(peer) ? _phaseSince : null;
 
     public string DescribeBarrier()
     {
+        if (_part is not null)
+        {
+            return $"this member to go through its locks (recovery of generation {view.Generation.Value})";
+        }
+
         IEnumerable<GroupMember> missing = view.Members.Where(member => member.Id != view.Self && !HasDone(member.Id));
         if (_phase == RecoveryPhase.Introduction)
         {
@@ -300,29 +311,15 @@ internal sealed class LockSpaceRecovery(
         return _peersDone == view.Peers.Length && Array.TrueForAll(view.Peers, HasDone);
     }
 
-    private void TellDirectory()
+    private bool TryFinishPart()
     {
-        if (view.Policy == MasteringPolicy.LowestSlot)
+        if (_part is not null && IsRecovering && !view.HasDeclared && view.Slice.TryFinish(ref _part))
         {
-            return;
+            _phaseSince = view.Now;
+            _barrier.Reach(_phase);
         }
 
-        var batches = new MessageBatches<ResourceName>(
-            channel, view.Options.BatchSize, static full => new LockMessageBody.Mastered(full));
-        foreach (ResourceName resource in table.ResourceNames())
-        {
-            MemberId member = directory.MemberFor(resource);
-            if (member == view.Self)
-            {
-                directory.Enter(resource, member);
-            }
-            else
-            {
-                batches.Add(member, resource);
-            }
-        }
-
-        batches.SendRest();
+        return _part is null;
     }
 
     private void Complete()

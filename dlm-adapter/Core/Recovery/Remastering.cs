@@ -35,15 +35,19 @@ internal sealed class Remastering(
     }
 
     /// <summary>As holder: sends each lock that has lost its master to the new one.</summary>
-    public void TellMasters()
+    public IEnumerable<int> TellMasters()
     {
-        routes.DropIdle(); // those that became idle since the start: nobody looks whether their masters still live
         var batches = new MessageBatches<AdoptedLock>(
             channel, view.Options.BatchSize, static full => new LockMessageBody.Holding(full));
-        TellMastersOfPacked(batches);
-        for (LocalLock? local = locks.First; local is not null;)
+        locks.BeginWalk();
+        foreach (int place in WorkSlice.Walk(() => locks.RouteCount, at => CheckRoute(locks.RouteAt(at)))
+            .Concat(TellMastersOfPacked(batches)))
         {
-            LocalLock? next = local.Next;
+            yield return place;
+        }
+
+        while (locks.NextOfWalk() is { } local)
+        {
             bool masterInOrder = CheckRoute(local.Route);
             if (local.IsHeld && local.State != LocalLockState.Releasing)
             {
@@ -57,7 +61,7 @@ internal sealed class Remastering(
                 KeepOrAskAgain(local, masterInOrder);
             }
 
-            local = next;
+            yield return 0;
         }
 
         batches.SendRest();
@@ -138,11 +142,13 @@ internal sealed class Remastering(
         }
     }
 
-    private void TellMastersOfPacked(MessageBatches<AdoptedLock> batches)
+    private IEnumerable<int> TellMastersOfPacked(MessageBatches<AdoptedLock> batches)
     {
         // Most have been granted by few masters in few generations.
         (MemberId Master, uint Since, bool HasKept) last = default;
-        for (int place = 0; place < locks.PackedCount; place++)
+        return WorkSlice.Walk(() => locks.PackedCount, Visit);
+
+        void Visit(int place)
         {
             ref PackedHold held = ref locks.PackedAt(place);
             if (held.Master != last.Master || held.Since != last.Since)
@@ -150,7 +156,7 @@ internal sealed class Remastering(
                 last = (held.Master, held.Since, peers.HasKeptLocks(held.Master, new Generation(held.Since)));
             }
 
-            if (!last.HasKept || unsettled.Contains(held.Name))
+            if (held.Since != view.Generation.Value && (!last.HasKept || unsettled.Contains(held.Name)))
             {
                 held.Master = NewMasterOf(held.Name);
                 held.Since = (uint)view.Generation.Value;
@@ -171,7 +177,11 @@ internal sealed class Remastering(
         }
 
         route.CheckedIn = view.Generation;
-        route.IsValid = peers.HasKeptLocks(route.Master, route.Since) && !unsettled.Contains(route.Name);
+        route.LookupUnderWay = false; // Lookups count only in their own generation.
+        route.Waiting.Clear();
+        bool wasClaimedPacked = route.Since == view.Generation;
+        route.IsValid = wasClaimedPacked
+            || (route.Locks > 0 && peers.HasKeptLocks(route.Master, route.Since) && !unsettled.Contains(route.Name));
         if (!route.IsValid)
         {
             route.Master = MemberId.None;

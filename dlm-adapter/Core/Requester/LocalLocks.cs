@@ -13,14 +13,23 @@ internal sealed class LocalLocks(int unpacked)
     // For each new lock, so that packing keeps up with asking.
     private const int LooksForOne = 2;
 
-    private readonly Dictionary<ulong, LocalLock> _locks = [];
-    private readonly Dictionary<ResourceName, Route> _routes = [];
+    private readonly GradualMap<ulong, LocalLock> _locks = new();
+    private readonly GradualMap<ResourceName, Route> _routes = new();
     private readonly PackedTable<PackedHold> _packed = new();
 
     // Where to look next for one that may be packed; null: at the first.
     private LocalLock? _next;
 
+    // The last one that the walk has returned.
+    private LocalLock? _walked;
+    private bool _isWalking;
+
     public int Count => _locks.Count + _packed.Count;
+
+    public int RouteCount => _routes.Count;
+
+    /// <summary>The locks, by number, whose release is kept back.</summary>
+    public SortedSet<ulong> KeptReleases { get; } = [];
 
     /// <summary>The first one that is not packed.</summary>
     public LocalLock? First { get; private set; }
@@ -63,6 +72,19 @@ internal sealed class LocalLocks(int unpacked)
         return found is not null;
     }
 
+    public Route RouteAt(int place) => _routes.At(place).Value;
+
+    /// <summary>No lock is packed until <see cref="NextOfWalk"/> has returned null, so that none escapes the walk.</summary>
+    public void BeginWalk() => (_isWalking, _walked) = (true, null);
+
+    /// <summary>The next lock that is not packed. Locks may come and go between calls.</summary>
+    public LocalLock? NextOfWalk()
+    {
+        _walked = _walked is null ? First : _walked.Next;
+        _isWalking = _walked is not null;
+        return _walked;
+    }
+
     public void AddRoute(Route added) => _routes.Add(added.Name, added);
 
     public void RemoveRoute(Route removed) => _routes.Remove(removed.Name);
@@ -72,7 +94,7 @@ internal sealed class LocalLocks(int unpacked)
     {
         added.Route.Locks++;
         Append(added);
-        for (int looks = 0; looks < LooksForOne; looks++)
+        for (int looks = 0; looks < LooksForOne && !_isWalking; looks++)
         {
             LocalLock old = _next ?? First!;
             if (added.Number - old.Number < (ulong)unpacked || old == added)
@@ -93,6 +115,12 @@ internal sealed class LocalLocks(int unpacked)
     public void Remove(LocalLock removed)
     {
         _locks.Remove(removed.Number);
+        KeptReleases.Remove(removed.Number);
+        if (removed == _walked)
+        {
+            _walked = removed.Previous;
+        }
+
         if (removed == _next)
         {
             _next = removed.Next;
@@ -122,6 +150,7 @@ internal sealed class LocalLocks(int unpacked)
         _locks.Clear();
         _routes.Clear();
         _packed.Clear();
+        KeptReleases.Clear();
         First = null;
         Last = null;
         _next = null;
@@ -165,6 +194,7 @@ internal sealed class LocalLocks(int unpacked)
         PackedHold packed = _packed[place];
         _packed.Remove(place);
         var route = new Route(packed.Name) { Master = packed.Master, Since = new Generation(packed.Since), Locks = 1 };
+        route.IsFirstUse = true;
         var unpacked = new LocalLock(packed.Number, route, packed.Owner)
         {
             State = LocalLockState.Held,

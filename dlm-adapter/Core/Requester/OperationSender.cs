@@ -10,6 +10,7 @@ internal sealed class OperationSender(
     LockSpaceView view,
     LocalLocks locks,
     RouteCache routes,
+    PendingWaits waits,
     ReliableChannel channel,
     ResourceDirectory directory,
     ResourceMaster ownMaster,
@@ -127,27 +128,15 @@ internal sealed class OperationSender(
     /// </summary>
     public void SendWhatWasKept()
     {
-        for (LocalLock? local = locks.Last; local is not null;)
+        foreach (ulong number in locks.KeptReleases.Reverse().ToArray())
         {
-            LocalLock? previous = local.Previous;
-            if (local.State == LocalLockState.Releasing)
+            if (locks.TryGetValue(number, out LocalLock? local))
             {
                 SendRelease(local);
             }
-
-            local = previous;
         }
 
-        var kept = new List<ulong>();
-        for (LocalLock? local = locks.First; local is not null; local = local.Next)
-        {
-            if (local.State != LocalLockState.Held)
-            {
-                kept.Add(local.Number);
-            }
-        }
-
-        foreach (ulong number in kept)
+        foreach (ulong number in waits.Numbers())
         {
             // One before it may have ended it.
             if (locks.TryGetValue(number, out LocalLock? local))

@@ -251,7 +251,10 @@ internal sealed class Requester(
         else if (view.IsServing)
         {
             sender.SendRelease(released);
+            return;
         }
+
+        locks.KeptReleases.Add(released.Number);
     }
 
     private LocalLock? Find(LockId id) =>

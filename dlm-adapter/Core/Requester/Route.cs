@@ -22,7 +22,8 @@ internal sealed class Route(ResourceName name)
 
     /// <summary>
     /// The directory made this member the master for the route's first lock, and nothing else has used the route since. Most such
-    /// names are never locked again, so the route ends with that lock. The table still shows who the master is.
+    /// names are never locked again, so the route ends with that lock. The table still shows who the master is. The
+    /// route of a lock that was packed ends with it too.
     /// </summary>
     public bool IsFirstUse;
 

@@ -6,17 +6,6 @@ internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
     // Without locks, in the order in which they became so.
     private readonly LinkedList<Route> _idle = [];
 
-    /// <summary>Lookups count only in their own generation.</summary>
-    public void BeginGeneration()
-    {
-        DropIdle();
-        for (LocalLock? local = locks.First; local is not null; local = local.Next)
-        {
-            local.Route.LookupUnderWay = false;
-            local.Route.Waiting.Clear();
-        }
-    }
-
     public void Clear() => _idle.Clear();
 
     public Route? Find(ResourceName resource) => locks.TryGetRoute(resource, out Route? route) ? route : null;
@@ -73,7 +62,7 @@ internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
     /// <summary>Drops the routes that have been idle for long enough.</summary>
     public void ForgetIdle()
     {
-        while (_idle.First is { } oldest && oldest.Value.IdleSince + view.Options.IdleResource <= view.Now)
+        while (_idle.First is { } oldest && oldest.Value.IdleSince + view.Options.IdleResource <= view.Now && view.Slice.TryVisit())
         {
             _idle.Remove(oldest);
             if (oldest.Value.LookupUnderWay || oldest.Value.IsPaused)
@@ -90,16 +79,5 @@ internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
         {
             view.Arm(next.Value.IdleSince + view.Options.IdleResource);
         }
-    }
-
-    /// <summary>Drops all idle routes.</summary>
-    public void DropIdle()
-    {
-        foreach (Route unused in _idle)
-        {
-            locks.RemoveRoute(unused);
-        }
-
-        _idle.Clear();
     }
 }

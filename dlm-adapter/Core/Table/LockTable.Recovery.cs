@@ -15,15 +15,9 @@ public sealed partial class LockTable
         int before = LockCount;
         for (int place = 0; place < _roots.Count; place++)
         {
-            if (_roots[place].Holder is { Number: not 0 } holder && isGone(holder.Owner))
-            {
-                UnlockPacked(place);
-            }
+            PurgeAt(place, isGone);
         }
 
-        Gather(held => !held.Is(LockAttributes.Orphan) && isGone(held.Id.Owner));
-        BereaveGathered();
-        LeaveFreed();
         return before - LockCount;
     }
 
@@ -127,6 +121,11 @@ public sealed partial class LockTable
     /// <summary>Removes everything: somebody else is master now, and the holders have told it what they hold.</summary>
     public void DropAll()
     {
+        if (_locks.Count == 0)
+        {
+            _roots.Clear();
+        }
+
         for (int place = _roots.Count - 1; place >= 0; place--)
         {
             DropRoot(place);

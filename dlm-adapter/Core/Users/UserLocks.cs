@@ -14,7 +14,7 @@ internal sealed class UserLocks
     private const LockFlags OfOrphans = LockFlags.Persistent | LockFlags.Orphan;
 
     private readonly LockSpaceCore _core;
-    private readonly Dictionary<LockId, HostedLock> _locks = [];
+    private readonly GradualMap<LockId, HostedLock> _locks = new();
 
     public UserLocks(LockSpaceCore core, HostCounters counters, LockTableMutations orphanMutations = default)
     {
@@ -226,7 +226,7 @@ internal sealed class UserLocks
         IsEnded = true;
         Orphans.End();
         Unrecorded.HandOver(_locks);
-        foreach ((LockId id, HostedLock held) in _locks.OrderBy(each => each.Key.Number).ToArray())
+        foreach ((LockId id, HostedLock held) in _locks.Entries.OrderBy(each => each.Key.Number).ToArray())
         {
             held.OnLost(reason);
             if (held is HostedOrphan || !held.IsHeld)
@@ -248,7 +248,8 @@ internal sealed class UserLocks
         to.Held = from.Held;
         to.IsPersistent = true;
         from.State = HostedLockState.Gone;
-        _locks[to.Id] = to;
+        _locks.Remove(to.Id);
+        _locks.Add(to.Id, to);
     }
 
     public void Refuse(HostedLock asked, LockFailure failure, string why)

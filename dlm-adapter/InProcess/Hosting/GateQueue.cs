@@ -1,28 +1,38 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 
 namespace Cluster.Locks.Hosting;
 
 /// <summary>
 /// The way to a lock space's gate for a thread that serves other lock spaces too. What would make it wait is queued, and one
-/// thread of the pool runs that under the gate, in order.
+/// thread of the pool runs that under the gate. Actions keep their order, and so do calls. The two take turns, so that a
+/// client does not wait for all the messages of a recovery.
 /// </summary>
 internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
 {
     // Far longer than an ordinary step.
     private const int GateTimeoutMs = 2;
 
+    private static readonly TimeSpan LongestRun = TimeSpan.FromMilliseconds(4);
+
     private readonly ConcurrentQueue<Action> _queued = new();
+    private readonly ConcurrentQueue<Action> _calls = new();
     private int _unfinished;
 
     public bool IsEmpty => Volatile.Read(ref _unfinished) == 0;
+
+    /// <summary>Between two slices, outside the gate. A thread that enters again at once overtakes those that wait.</summary>
+    public static void LetOthersIn() => Thread.Sleep(1);
 
     /// <summary>Enters the gate unless it is busy, perhaps ahead of the queue. Waits only while nothing is queued.</summary>
     public bool TryEnter() => gate.TryEnter(IsEmpty ? GateTimeoutMs : 0);
 
     /// <summary>Queues an action, which must not throw.</summary>
-    public void Post(Action action)
+    public void Post(Action action) => Post(_queued, action);
+
+    private void Post(ConcurrentQueue<Action> queue, Action action)
     {
-        _queued.Enqueue(action);
+        queue.Enqueue(action);
         if (Interlocked.Increment(ref _unfinished) == 1)
         {
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
@@ -33,7 +43,7 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
     public Task<T> RunAsync<T>(Func<T> call)
     {
         TaskCompletionSource<T> result = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(() =>
+        Post(_calls, () =>
         {
             try
             {
@@ -61,9 +71,18 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
 
     void IThreadPoolWorkItem.Execute()
     {
+        (ConcurrentQueue<Action> due, ConcurrentQueue<Action> other) = (_queued, _calls);
+        long began = Stopwatch.GetTimestamp();
         do
         {
-            _ = _queued.TryDequeue(out Action? next);
+            if (Stopwatch.GetElapsedTime(began) > LongestRun)
+            {
+                LetOthersIn();
+                began = Stopwatch.GetTimestamp();
+            }
+
+            _ = due.TryDequeue(out Action? next) || other.TryDequeue(out next);
+            (due, other) = (other, due);
             lock (gate)
             {
                 next!();

@@ -9,6 +9,9 @@ namespace Cluster.Locks.Hosting;
 /// <content>Inputs to the core, and what it wants done.</content>
 internal sealed partial class LockSpaceHost
 {
+    /// <summary>How many entries a long job handles before it leaves the gate: about a millisecond of work.</summary>
+    public const int SliceSize = 512;
+
     // With more requests than this under way others soon follow, and share a write with what is sent now.
     private const int FewWaiting = 4;
 
@@ -17,6 +20,7 @@ internal sealed partial class LockSpaceHost
 
     private MonotonicTime _leaseGiven = MonotonicTime.DistantPast;
     private bool _broken;
+    private bool _isSliceQueued;
     private bool _wasOverdue;
 
     // Steps under way. Each may go on to use the core, so nothing stays unrecorded within one.
@@ -59,6 +63,12 @@ internal sealed partial class LockSpaceHost
                 CarryOut();
                 Inquiries.Deliver();
                 HastenTick(now);
+            }
+
+            if (Core.HasBacklog && !_isSliceQueued)
+            {
+                _isSliceQueued = true;
+                GateQueue.Post(RunSlice);
             }
 
             if (Core.State == LockSpaceState.Ended && !IsEnded)
@@ -141,6 +151,12 @@ internal sealed partial class LockSpaceHost
         // Not held because time has passed: then the clock is beyond every deadline that was ever given. Otherwise it was
         // withdrawn.
         return _leaseGiven <= _options.Clock();
+    }
+
+    private void RunSlice()
+    {
+        _isSliceQueued = false;
+        Step(Core, static (core, now) => core.Tick(now));
     }
 
     private void SaveTestimonies()

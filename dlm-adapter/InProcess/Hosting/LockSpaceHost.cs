@@ -210,6 +210,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     private static LockSpaceOptions OptionsOfCore(LockSpaceHostOptions options, MemberId self) => new()
     {
         Self = self,
+        SliceSize = SliceSize,
         Policy = options.Policy,
         Abilities = options.Abilities,
         ValueBlockSize = options.ValueBlockSize,

@@ -61,7 +61,7 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, bool sharesLoo
 
         List<ArrivedMessage> arrived = t_arrived ??= new(MostAtOnce);
         arrived.Add(new ArrivedMessage(from, decoded, message.Length));
-        if (arrived.Count == MostAtOnce)
+        if (arrived.Count == MostAtOnce || decoded.Body is LockMessageBody.Mastered or LockMessageBody.Holding)
         {
             TakeArrived(flushes: false);
         }

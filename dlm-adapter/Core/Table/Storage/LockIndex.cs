@@ -5,13 +5,13 @@ namespace Cluster.Locks;
 /// </summary>
 internal sealed class LockIndex
 {
-    private TableLock?[] _buckets = new TableLock?[16];
+    private LinearBuckets<TableLock> _buckets = new();
 
     public int Count { get; private set; }
 
     public TableLock? Find(LockId id)
     {
-        TableLock? found = _buckets[BucketOf(id)];
+        TableLock? found = _buckets[HashOf(id)];
         while (found is not null && !found.Id.Equals(id))
         {
             found = found.NextInBucket;
@@ -22,18 +22,17 @@ internal sealed class LockIndex
 
     public void Add(TableLock added)
     {
-        if (Count == _buckets.Length)
+        if (_buckets.AreFewFor(++Count))
         {
-            Grow();
+            InsertChain(_buckets.Split());
         }
 
-        Count++;
         Insert(added);
     }
 
     public void Remove(TableLock removed)
     {
-        ref TableLock? link = ref _buckets[BucketOf(removed.Id)];
+        ref TableLock? link = ref _buckets[HashOf(removed.Id)];
         while (link != removed)
         {
             link = ref link!.NextInBucket;
@@ -42,29 +41,28 @@ internal sealed class LockIndex
         link = removed.NextInBucket;
         removed.NextInBucket = null;
         Count--;
+        while (_buckets.AreManyFor(Count))
+        {
+            InsertChain(_buckets.Merge());
+        }
     }
 
-    private int BucketOf(LockId id) => id.GetHashCode() & (_buckets.Length - 1);
+    private static uint HashOf(LockId id) => (uint)id.GetHashCode();
 
     private void Insert(TableLock added)
     {
-        ref TableLock? bucket = ref _buckets[BucketOf(added.Id)];
+        ref TableLock? bucket = ref _buckets[HashOf(added.Id)];
         added.NextInBucket = bucket;
         bucket = added;
     }
 
-    private void Grow()
+    private void InsertChain(TableLock? moved)
     {
-        TableLock?[] old = _buckets;
-        _buckets = new TableLock?[old.Length * 2];
-        foreach (TableLock? head in old)
+        while (moved is not null)
         {
-            for (TableLock? moved = head; moved is not null;)
-            {
-                TableLock? next = moved.NextInBucket;
-                Insert(moved);
-                moved = next;
-            }
+            TableLock? next = moved.NextInBucket;
+            Insert(moved);
+            moved = next;
         }
     }
 }

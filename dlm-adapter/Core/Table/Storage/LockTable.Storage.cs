@@ -48,29 +48,52 @@ public sealed partial class LockTable
     /// </summary>
     public bool TryGetLongestIdle(out ResourceName name, out MonotonicTime since)
     {
-        while (_idle.TryPeek(out IdleRoot first))
+        while (!TryGetFirstIdle(out name, out since))
         {
-            int place = _roots.Find(first.Name);
-            if (place >= 0 && _roots[place].IsIdle && _roots[place].IdleSince - first.Since < BriefUse)
+            if (_idle.Count == 0)
             {
-                (name, since) = (first.Name, _roots[place].IdleSince);
-                return true;
-            }
-
-            _idle.Dequeue();
-            if (place >= 0)
-            {
-                ref TableRoot root = ref _roots[place];
-                root.IsListedIdle = false;
-                if (root.IsIdle)
-                {
-                    ListIdle(ref root);
-                }
+                return false;
             }
         }
 
-        name = default;
-        since = default;
+        return true;
+    }
+
+    /// <summary>No resource has been unused since before this; null if none is unused.</summary>
+    internal MonotonicTime? EarliestIdle => _idle.TryPeek(out IdleRoot first) ? first.Since : null;
+
+    /// <summary>One step of <see cref="TryGetLongestIdle"/>. An entry that is out of date leaves the front of the list.</summary>
+    internal bool TryGetFirstIdle(out ResourceName name, out MonotonicTime since)
+    {
+        (name, since) = (default, default);
+        if (!_idle.TryPeek(out IdleRoot first))
+        {
+            return false;
+        }
+
+        int place = _roots.Find(first.Name);
+        if (place >= 0 && _roots[place].IsIdle && _roots[place].IdleSince - first.Since < BriefUse)
+        {
+            (name, since) = (first.Name, _roots[place].IdleSince);
+            return true;
+        }
+
+        _idle.Dequeue();
+        if (_idle.Capacity > MaxFree && _idle.Count < _idle.Capacity / 16)
+        {
+            _idle.TrimExcess();
+        }
+
+        if (place >= 0)
+        {
+            ref TableRoot root = ref _roots[place];
+            root.IsListedIdle = false;
+            if (root.IsIdle)
+            {
+                ListIdle(ref root);
+            }
+        }
+
         return false;
     }
 

@@ -91,11 +91,8 @@ public sealed class PackedTable<T>
             _blocks[unneeded] = null;
         }
 
-        if (Count == 0)
-        {
-            _names.Clear();
-            _numbers.Clear();
-        }
+        _names.Trim(Count);
+        _numbers.Trim(Count);
     }
 
     /// <summary>Removes all entries.</summary>

@@ -7,13 +7,13 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
     private const int LeastSize = 16;
 
     // By bucket and by place: which place comes next, plus two. 1: none. 0: none, or not in the index.
-    private int[] _first = new int[LeastSize];
+    private LinearBuckets<int> _buckets = new();
     private int[] _next = new int[LeastSize];
 
     public int Count { get; private set; }
 
     /// <summary>The first place that may be the one with this hash; negative when there is none.</summary>
-    public int First(uint hash) => _first[hash & (uint)(_first.Length - 1)] - 2;
+    public int First(uint hash) => _buckets[hash] - 2;
 
     /// <summary>The next one that may be it.</summary>
     public int After(int place) => _next[place] - 2;
@@ -24,16 +24,20 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
     {
         if (place >= _next.Length)
         {
-            Grow(place);
+            Array.Resize(ref _next, Math.Max(_next.Length * 2, place + 1));
         }
 
-        Count++;
+        if (_buckets.AreFewFor(++Count))
+        {
+            InsertChain(_buckets.Split());
+        }
+
         Insert(place, hash);
     }
 
     public void Remove(int place, uint hash)
     {
-        ref int link = ref _first[hash & (uint)(_first.Length - 1)];
+        ref int link = ref _buckets[hash];
         while (link != place + 2)
         {
             link = ref _next[link - 2];
@@ -42,6 +46,19 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
         link = _next[place];
         _next[place] = 0;
         Count--;
+        while (_buckets.AreManyFor(Count))
+        {
+            InsertChain(_buckets.Merge());
+        }
+    }
+
+    /// <summary>The table has only so many places now.</summary>
+    public void Trim(int places)
+    {
+        if (_next.Length > 1024 && places < _next.Length / 4)
+        {
+            Array.Resize(ref _next, _next.Length / 2);
+        }
     }
 
     /// <summary>Empties it. It does not stay as large as it was.</summary>
@@ -50,35 +67,25 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
         if (Count > 0 || _next.Length > LeastSize)
         {
             Count = 0;
-            _first = new int[LeastSize];
+            _buckets = new();
             _next = new int[LeastSize];
         }
     }
 
     private void Insert(int place, uint hash)
     {
-        ref int first = ref _first[hash & (uint)(_first.Length - 1)];
+        ref int first = ref _buckets[hash];
         _next[place] = Math.Max(first, 1);
         first = place + 2;
     }
 
-    private void Grow(int place)
+    private void InsertChain(int link)
     {
-        int[] known = _next;
-        int size = known.Length * 2;
-        while (size <= place)
+        while (link >= 2)
         {
-            size *= 2;
-        }
-
-        _first = new int[size];
-        _next = new int[size];
-        for (int each = 0; each < known.Length; each++)
-        {
-            if (known[each] != 0)
-            {
-                Insert(each, hashOf(each));
-            }
+            int place = link - 2;
+            link = _next[place];
+            Insert(place, hashOf(place));
         }
     }
 }

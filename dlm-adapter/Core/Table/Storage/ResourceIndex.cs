@@ -6,7 +6,7 @@ namespace Cluster.Locks;
 /// </summary>
 internal sealed class ResourceIndex
 {
-    private TableResource?[] _buckets = new TableResource?[16];
+    private LinearBuckets<TableResource> _buckets = new();
     private TableResource? _last;
 
     public int Count { get; private set; }
@@ -17,7 +17,7 @@ internal sealed class ResourceIndex
 
     public TableResource? Find(TableResource parent, ResourceName name)
     {
-        TableResource? found = _buckets[BucketOf(KeyOf(parent, name))];
+        TableResource? found = _buckets[HashOf(KeyOf(parent, name))];
         while (found is not null && (found.Parent != parent || found.Name != name))
         {
             found = found.NextInBucket;
@@ -28,12 +28,11 @@ internal sealed class ResourceIndex
 
     public void Add(TableResource added)
     {
-        if (Count == _buckets.Length)
+        if (_buckets.AreFewFor(++Count))
         {
-            Grow();
+            InsertChain(_buckets.Split());
         }
 
-        Count++;
         Insert(added);
         added.Previous = _last;
         if (_last is null)
@@ -50,7 +49,7 @@ internal sealed class ResourceIndex
 
     public void Remove(TableResource removed)
     {
-        ref TableResource? link = ref _buckets[BucketOf(removed.Key)];
+        ref TableResource? link = ref _buckets[HashOf(removed.Key)];
         while (link != removed)
         {
             link = ref link!.NextInBucket;
@@ -59,14 +58,19 @@ internal sealed class ResourceIndex
         link = removed.NextInBucket;
         removed.NextInBucket = null;
         Count--;
+        while (_buckets.AreManyFor(Count))
+        {
+            InsertChain(_buckets.Merge());
+        }
+
         Unlink(removed);
     }
 
-    private int BucketOf(ulong key) => (int)(key >> 32) & (_buckets.Length - 1);
+    private static uint HashOf(ulong key) => (uint)(key >> 32);
 
     private void Insert(TableResource added)
     {
-        ref TableResource? bucket = ref _buckets[BucketOf(added.Key)];
+        ref TableResource? bucket = ref _buckets[HashOf(added.Key)];
         added.NextInBucket = bucket;
         bucket = added;
     }
@@ -95,18 +99,13 @@ internal sealed class ResourceIndex
         removed.Next = null;
     }
 
-    private void Grow()
+    private void InsertChain(TableResource? moved)
     {
-        TableResource?[] old = _buckets;
-        _buckets = new TableResource?[old.Length * 2];
-        foreach (TableResource? head in old)
+        while (moved is not null)
         {
-            for (TableResource? moved = head; moved is not null;)
-            {
-                TableResource? next = moved.NextInBucket;
-                Insert(moved);
-                moved = next;
-            }
+            TableResource? next = moved.NextInBucket;
+            Insert(moved);
+            moved = next;
         }
     }
 }

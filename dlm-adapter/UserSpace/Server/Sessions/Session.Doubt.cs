@@ -65,8 +65,8 @@ internal sealed partial class Session
         _unasked = [];
         foreach ((int slot, RecordedLock recorded) in record.Read(grants => grants.Place(entry)))
         {
-            SessionLock? parent = recorded.Parent == 0 ? null : _locks[recorded.Parent];
-            SessionLock added = _locks[recorded.Number] = new(this, recorded.Number, adoptsFrom: 0)
+            SessionLock? parent = recorded.Parent == 0 ? null : _locks.GetValueOrDefault(recorded.Parent);
+            SessionLock added = new(this, recorded.Number, adoptsFrom: 0)
             {
                 Slot = slot,
                 Owner = recorded.Owner,
@@ -75,8 +75,10 @@ internal sealed partial class Session
                 HasNoticeTimeout = recorded.HasNoticeTimeout,
                 Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, recorded.Resource.Text) ?? 0,
             };
+            _locks.TryAdd(recorded.Number, added);
             client.CountLocks(1);
             Space.Step(Space.Users, (users, _) => record.Grants.Restore(users, added, parent, Adapt(recorded), entry.Protector));
+            NoteIfAsking(added);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Cluster.Client.Processes;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
@@ -13,7 +12,10 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed partial class Session(ulong number, ClientProcess client, ServedSpace space, ClientLimits limits)
 {
     // Written by the reading loop, and by the space when a request ends ungranted.
-    private readonly ConcurrentDictionary<ulong, SessionLock> _locks = new();
+    private readonly SessionLocks _locks = new();
+
+    // At least those with a request or conversion in flight. Under the space's gate.
+    private readonly HashSet<SessionLock> _asking = [];
     private bool _goodbye;
 
     public ulong Number { get; } = number;
@@ -59,10 +61,13 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         return new SessionEnd(_goodbye || IsDismissed, _goodbye ? "goodbye" : IsDismissed ? "dismissed" : reason);
     }
 
+    public void NoteAnswered(SessionLock answered) => _asking.Remove(answered);
+
     public SessionLock? Forget(ulong lockNumber)
     {
         if (_locks.TryRemove(lockNumber, out SessionLock? removed))
         {
+            _asking.Remove(removed);
             Record?.Erase(removed);
             client.CountLocks(-1);
         }
@@ -75,20 +80,35 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     public int ReleaseAll()
     {
         int orphans = 0;
+        SessionLock[] persistent = [.. _locks.Select(each => each.Value).Where(each => each.IsPersistent).Reverse()];
         lock (Space.Gate)
         {
             MarkEnded("the session is closed");
             Record?.End();
             space.Lost.Remove(_lost!);
             GiveUpRequests();
-            foreach ((ulong lockNumber, SessionLock held) in _locks)
+            Array.ForEach(persistent, Release); // With the end of the record, so that a handover finds them as orphans.
+            ReleaseSlice();
+        }
+
+        while (!_locks.IsEmpty)
+        {
+            GateQueue.LetOthersIn();
+            lock (Space.Gate)
             {
-                orphans += LetGo(held) ? 1 : 0;
-                Forget(lockNumber);
+                ReleaseSlice();
             }
         }
 
         return orphans;
+
+        void ReleaseSlice() => Array.ForEach([.. _locks.Take(LockSpaceHost.SliceSize).Select(each => each.Value)], Release);
+
+        void Release(SessionLock held)
+        {
+            orphans += LetGo(held) ? 1 : 0;
+            Forget(held.Number);
+        }
     }
 
     /// <summary>
@@ -98,15 +118,23 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     private void GiveUpRequests()
     {
         // Looked at before anything is given up, which may grant another of them: the client would not know that it has it.
-        foreach ((ulong lockNumber, SessionLock asked) in _locks.Where(each => !IsHeld(each.Value)).ToArray())
+        foreach (SessionLock asked in _asking.Where(each => !IsHeld(each)).ToArray())
         {
             Space.Release(asked);
-            Forget(lockNumber);
+            Forget(asked.Number);
         }
 
-        foreach (SessionLock held in _locks.Values)
+        foreach (SessionLock held in _asking.ToArray())
         {
             Space.Cancel(held);
+        }
+    }
+
+    private void NoteIfAsking(SessionLock asked)
+    {
+        if (asked.State is not (HostedLockState.Held or HostedLockState.Gone))
+        {
+            _asking.Add(asked);
         }
     }
 
@@ -205,6 +233,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         }
 
         WaitTerms terms = TermsOf(request.Deadlock, OwnerOf(request.Owner)) with { Range = range };
+        _asking.Add(added);
         Space.Request(added, resource, mode, flags, terms, parent);
     }
 
@@ -300,6 +329,8 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             {
                 throw new InvalidDataException($"lock {request.Lock} can't be converted while an operation on it is in flight; wait for that or cancel it");
             }
+
+            NoteIfAsking(held);
         }
     }
 }

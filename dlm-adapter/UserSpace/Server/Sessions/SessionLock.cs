@@ -91,6 +91,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
     {
         _rare?.Failure = null;
         _rare?.Notices = default;
+        session.NoteAnswered(this);
         held = Record(held, Operations);
 
         // A session that has ended is about to give up this request, too.

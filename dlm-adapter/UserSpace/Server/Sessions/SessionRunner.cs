@@ -132,6 +132,11 @@ internal sealed class SessionRunner(
     private async Task FinishAsync(Session session, IClientLink? connection, SessionEnd end, ClientContainer? container)
     {
         LockSpaceHost space = session.Space;
+        if (session.Locks > LockSpaceHost.SliceSize)
+        {
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // The loop must not wait for slices.
+        }
+
         if (end.Orderly)
         {
             Close(session, end.Reason);

@@ -17,6 +17,7 @@ internal sealed class SessionWatch(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly HashSet<ProcessIdentity> _processes = [];
+    private readonly MemoryReturn _memory = new();
 
     /// <summary>Runs until <paramref name="stop"/>; never fails.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -70,6 +71,11 @@ internal sealed class SessionWatch(
             space.Host.MayBeSetAside = allSurvive;
             space.Record?.Change(static grants => grants.Trim());
             _ = space.Holders.RetryReleases();
+        }
+
+        if (_memory.IsDue(spaces.Sum(space => space.Host.Core.EntryCount)))
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
     }
 }

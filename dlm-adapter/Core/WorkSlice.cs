@@ -1,0 +1,55 @@
+namespace Cluster.Locks.Mastering;
+
+/// <summary>Limits how many entries one input visits in walks over whole tables. Ticks do the rest.</summary>
+internal sealed class WorkSlice(LockSpaceView view)
+{
+    /// <summary>The entries that the current input has visited.</summary>
+    public int Visited { get; set; }
+
+    /// <summary>A walk was interrupted, and no tick has come since.</summary>
+    public bool HasBacklog { get; set; }
+
+    /// <summary>Visits a table from the last place to the first. If it changes meanwhile, an entry may come twice.</summary>
+    public static IEnumerable<int> Walk(Func<int> count, Action<int> visit)
+    {
+        for (int place = count() - 1; place >= 0; place = Math.Min(place, count()) - 1)
+        {
+            visit(place);
+            yield return place;
+        }
+    }
+
+    /// <summary>Counts one entry. False, with a tick due at once, if this input has done its share.</summary>
+    public bool TryVisit()
+    {
+        bool isSpent = Visited >= view.Options.SliceSize;
+        if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.Unsliced))
+        {
+            isSpent = false;
+        }
+
+        if (isSpent)
+        {
+            HasBacklog = true;
+            view.Arm(view.Now);
+            return false;
+        }
+
+        Visited++;
+        return true;
+    }
+
+    /// <summary>Continues a walk that yields after each entry, and sets it to null at its end.</summary>
+    public bool TryFinish(ref IEnumerator<int>? walk)
+    {
+        while (walk is not null && TryVisit())
+        {
+            if (!walk.MoveNext())
+            {
+                walk = null;
+            }
+        }
+
+        return walk is null;
+    }
+}

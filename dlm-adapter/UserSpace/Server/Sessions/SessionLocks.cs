@@ -1,0 +1,72 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>A session's locks by number, for any thread. An enumeration may repeat a lock if others go meanwhile.</summary>
+internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock>>
+{
+    private readonly Lock _gate = new();
+    private readonly GradualMap<ulong, SessionLock> _map = new();
+
+    public int Count => _map.Count;
+
+    public bool IsEmpty => Count == 0;
+
+    /// <summary>Copied when the enumeration begins.</summary>
+    public IEnumerable<SessionLock> Values => this.Select(each => each.Value).Reverse();
+
+    public SessionLock? GetValueOrDefault(ulong number) => TryGetValue(number, out SessionLock? found) ? found : null;
+
+    public bool ContainsKey(ulong number) => TryGetValue(number, out _);
+
+    public bool TryGetValue(ulong number, [NotNullWhen(true)] out SessionLock? found)
+    {
+        lock (_gate)
+        {
+            return _map.TryGetValue(number, out found);
+        }
+    }
+
+    public bool TryAdd(ulong number, SessionLock added)
+    {
+        lock (_gate)
+        {
+            if (_map.TryGetValue(number, out _))
+            {
+                return false;
+            }
+
+            _map.Add(number, added);
+            return true;
+        }
+    }
+
+    public bool TryRemove(ulong number, [NotNullWhen(true)] out SessionLock? removed)
+    {
+        lock (_gate)
+        {
+            removed = _map.Remove(number);
+            return removed is not null;
+        }
+    }
+
+    public IEnumerator<KeyValuePair<ulong, SessionLock>> GetEnumerator()
+    {
+        for (int place = int.MaxValue; Before(ref place) is { } entry;)
+        {
+            yield return entry;
+        }
+    }
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private KeyValuePair<ulong, SessionLock>? Before(ref int place)
+    {
+        lock (_gate)
+        {
+            place = Math.Min(place, _map.Count) - 1;
+            return place < 0 ? null : _map.At(place);
+        }
+    }
+}
