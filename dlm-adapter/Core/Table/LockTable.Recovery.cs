@@ -134,21 +134,6 @@ public sealed partial class LockTable
         _idle.Clear();
     }
 
-    /// <summary>Removes the resources without locks.</summary>
-    public void DropIdle()
-    {
-        for (int place = _roots.Count - 1; place >= 0; place--)
-        {
-            _roots[place].IsListedIdle = false;
-            if (_roots[place].IsIdle)
-            {
-                _roots.Remove(place);
-            }
-        }
-
-        _idle.Clear();
-    }
-
     // What nobody else can have got meanwhile, whether or not the old master had granted the conversion under way.
     private static LockMode CertainMode(in LockClaim claim)
     {

@@ -209,6 +209,15 @@ internal sealed class LockSpaceDriver
         }
     }
 
+    /// <summary>Delivers and ticks until no member has a slice left. No time passes.</summary>
+    public void FinishWork()
+    {
+        for (DeliverAll(); _cores.Values.Any(core => core.HasBacklog); DeliverAll())
+        {
+            Tick(TimeSpan.Zero);
+        }
+    }
+
     public void LoseAll() => _underWay.Clear();
 
     public void Forget()

@@ -30,6 +30,7 @@ internal sealed class InterimSimulation
             IdleResource = TimeSpan.FromMilliseconds(seed % 2 == 0 ? 5 : 10_000),
             Moving = new MovingOptions { Period = TimeSpan.FromMilliseconds(10), PeriodsAhead = 1, LeastRate = 1 },
             LocksAtHand = 2,
+            SliceSize = seed % 3 == 0 ? 8 : 512,
         };
         options = adjust?.Invoke(options) ?? options;
         for (uint node = (uint)_random.Next(2, 6); node > 0; node--)

@@ -24,6 +24,7 @@ internal sealed class ReplaySimulation
         {
             Self = new Membership.MemberId(1),
             Policy = seed % 3 == 0 ? MasteringPolicy.LowestSlot : MasteringPolicy.Directory,
+            SliceSize = seed % 4 == 0 ? 3 : 512,
         };
         _group = new ReplayGroup(adjust?.Invoke(options) ?? options, mutation, fault, new ReplayChecker());
         _users.AddRange(Enumerable.Range(0, 2 * Nodes).Select(each => new ReplayUser(_group, each % Nodes)));

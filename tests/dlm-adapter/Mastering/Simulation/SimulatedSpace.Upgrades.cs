@@ -30,6 +30,7 @@ internal sealed partial class SimulatedSpace
 
     private LockSpaceOptions WithRelease(LockSpaceOptions options)
     {
+        options = options with { SliceSize = SliceSize };
         options = IsLarge ? options with { MaxMeshMembers = _random.Chance(0.1) ? 3 : 1 } : options;
         if (!MixesReleases)
         {

@@ -77,6 +77,9 @@ internal sealed partial class SimulatedSpace
 
     public LockLedger Ledger { get; } = new();
 
+    /// <summary>The most entries that one input may visit.</summary>
+    public int SliceSize { get; init; } = 64;
+
     public int Deaths { get; private set; }
 
     /// <summary>Trees that moved to another master.</summary>
@@ -260,6 +263,11 @@ internal sealed partial class SimulatedSpace
 
     private void CarryOut(SimulatedMember member)
     {
+        if (member.Core.Visited > SliceSize)
+        {
+            throw new Violation($"work: {member.Id} visited {member.Core.Visited} entries in one input");
+        }
+
         JudgeDeadlocks(member);
         CheckAgreement(member);
         if (IsLarge)

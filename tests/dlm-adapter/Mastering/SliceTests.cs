@@ -1,0 +1,118 @@
+using Cluster.Locks.Mastering.Tests.Simulation;
+using Cluster.Locks.UserSpace.Server;
+
+namespace Cluster.Locks.Mastering.Tests;
+
+/// <summary>The work of one input does not grow with the number of locks.</summary>
+[Tier(Tier.Default)]
+[CpuBound]
+public sealed class SliceTests
+{
+    private const int Slice = 16;
+
+    [Theory]
+    [InlineData(200)]
+    [InlineData(2000)]
+    public void No_input_does_more_than_a_slice(int locks) => Assert.InRange(MostWork(locks, default), Slice, 2 * Slice);
+
+    [Tier(Tier.Shipped)]
+    [Fact]
+    public void Work_that_is_not_sliced_is_caught() => Assert.True(MostWork(200, RecoveryMutations.Unsliced) > 2 * Slice);
+
+    [Fact]
+    public void No_promise_breaks_with_tiny_slices()
+    {
+        for (ulong seed = 1; seed <= 20; seed++)
+        {
+            new SimulatedSpace(seed, LockSpaceMutations.None) { SliceSize = 3, MixesReleases = seed % 4 == 0 }.Run(3000);
+        }
+    }
+
+    [Fact]
+    public void An_index_rehashes_few_entries_at_a_time_as_it_grows_and_shrinks()
+    {
+        const int Entries = 50_000;
+        int rehashed = 0;
+        PlaceIndex index = new(place =>
+        {
+            rehashed++;
+            return (uint)place;
+        });
+
+        for (int step = 0; step < 2 * Entries; step++, rehashed = 0)
+        {
+            Action<int, uint> change = step < Entries ? index.Add : index.Remove;
+            change(step % Entries, (uint)(step % Entries));
+            Assert.InRange(rehashed, 0, 16);
+        }
+    }
+
+    [Fact]
+    public void A_map_finds_its_entries_while_it_fills_and_empties()
+    {
+        GradualMap<ulong, string> map = new();
+        ulong[] keys = [.. Enumerable.Range(0, 20_000).Select(each => (ulong)each << 12)];
+        for (int round = 0; round < 2; round++)
+        {
+            Array.ForEach(keys, key => map.Add(key, $"{key}"));
+            new Random(round).Shuffle(keys);
+            Assert.All(keys, key => Assert.True(map.Remove(key) == $"{key}" && !map.TryGetValue(key, out _)));
+        }
+    }
+
+    [Fact]
+    public void Memory_is_given_back_once_after_many_locks_have_gone()
+    {
+        MemoryReturn memory = new();
+        long[] entries = [50_000, 0, 500_000, 50_000, 0];
+        Assert.Equal([0, 0, 0, 0, 1], entries.Select(count => Enumerable.Range(0, 100).Count(_ => memory.IsDue(count))));
+    }
+
+    // Through a join, a death, the releases and the expiry. Beside the core's own count it measures what each input changed.
+    private static long MostWork(int locks, RecoveryMutations mutant)
+    {
+        LockSpaceDriver space = new(MasteringPolicy.Directory);
+        space.Options = space.Options with { SliceSize = Slice, BatchSize = 4, LocksAtHand = 50, RecoveryMutations = mutant };
+        space.Add(1, 1);
+        space.Add(2, 2);
+        space.Started();
+        long most = 0;
+        Dictionary<LockSpaceCore, LockSpaceCounters> before = [];
+        space.AfterInput = core =>
+        {
+            (LockSpaceCounters was, LockSpaceCounters now) = (before.GetValueOrDefault(core), core.Counters);
+            long[] work =
+            [
+                most, core.Visited, core.Effects.Messages.Count,
+                now.MasteredLocks - was.MasteredLocks, now.MasteredResources - was.MasteredResources,
+            ];
+            (most, before[core]) = (work.Max(Math.Abs), now);
+        };
+
+        List<LockId> held = [];
+        for (int each = 0; each < locks; each++)
+        {
+            ulong master = 1 + ((ulong)each % 2);
+            held.Add(space.Request(master, $"r{each}", LockMode.PR));
+            space.DeliverAll();
+            held.Add(space.Request(3 - master, $"r{each}", LockMode.PR));
+            space.DeliverAll();
+        }
+
+        space.Add(3, 3);
+        space.StartAll(2);
+        space.FinishWork();
+        space.Kill(2);
+        space.StartAll(3);
+        space.FinishWork();
+        Assert.Equal(locks, space.Members.Sum(member => space[member].Counters.MasteredLocks));
+        held.FindAll(id => id.Owner.Value == 1).ForEach(id => space.Unlock(id));
+        space.FinishWork();
+        space.Tick(space.Options.AcknowledgeAfter);
+        space.FinishWork();
+        space.Tick(space.Options.IdleResource);
+        space.FinishWork();
+        Assert.Equal(0, space.Members.Sum(member => space[member].EntryCount));
+        return most;
+    }
+}
