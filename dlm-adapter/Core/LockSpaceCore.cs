@@ -11,8 +11,8 @@ namespace Cluster.Locks.Mastering;
 /// shell ends the stay.
 /// </summary>
 /// <remarks>
-/// Every grant (at the master) and every completion (at the holder) asks the lease at that moment (S2). Without it, and between a
-/// stop and the end of the recovery, operations are kept in order and carried out afterwards; nothing is dropped.
+/// Every grant (at the master) and every completion (at the holder) asks the lease at that moment (S2). Without it, operations are
+/// kept in order and carried out afterwards. So are those in a recovery that <see cref="EarlyService"/> does not cover.
 /// </remarks>
 public sealed partial class LockSpaceCore
 {
@@ -56,35 +56,38 @@ public sealed partial class LockSpaceCore
         var locks = new LocalLocks(options.LocksAtHand);
         var waits = new PendingWaits(_view);
         _channel = new ReliableChannel(_view);
-        _directory = new ResourceDirectory(_view, _channel);
+        var peers = new RecoveryPeers(_view);
+        _directory = new ResourceDirectory(_view, _channel, peers);
+        var unsettled = new UnsettledTrees(_view, _table, _channel, _directory);
+        var check = new RouteCheck(_view, peers, unsettled);
+        var early = new EarlyService(_view, _table, check);
         _routes = new RouteCache(_view, locks);
         _answers = new AnswerReceiver(_view, locks, _routes, waits);
         var usage = new TreeUsage(_view, _table, _directory);
-        _master = new ResourceMaster(_view, _table, _channel, _directory, _answers, usage);
+        _master = new ResourceMaster(_view, _table, _channel, _directory, _answers, early, usage);
         _idle = new IdleResources(_view, _table, _directory, _routes);
-        _sender = new OperationSender(_view, locks, _routes, waits, _channel, _directory, _master, _answers);
+        _sender = new OperationSender(_view, locks, _routes, waits, _channel, _directory, _master, early, _answers);
         _requester = new Requester(_view, locks, _routes, waits, _answers, _sender, _table.MaxDepth);
         _view.Abilities.Require(Abilities.Ranges, _requester.UsesRanges);
 
-        var unsettled = new UnsettledTrees(_view, _table, _channel, _directory);
         var paused = new PausedTrees(_view, locks, _routes, waits, _channel, _sender);
         _mover = new TreeMover(_view, _table, _channel, _directory, _routes, _master, _sender, usage, paused, unsettled);
         _master.Connect(_mover);
         _search = new DeadlockSearch(_view, _table, locks, waits, _channel, _master, _mover);
 
-        var peers = new RecoveryPeers(_view);
         _inherited = new InheritedLocks(_view, locks, waits, _answers, unsettled);
         _view.Abilities.Require(Abilities.Replay, () => _inherited.AwaitsRecovery);
-        var remastering = new Remastering(_view, _table, locks, _routes, _channel, _directory, peers, unsettled, _inherited);
+        var remastering = new Remastering(_view, _table, locks, _routes, check, _channel, _directory, peers, unsettled, _inherited);
         _testimonies = new Testimonies(_view, _channel);
         _witness = new Witness(_view, _table, _channel, _directory, _master, _mover, _testimonies);
         _declarations = new Declarations(_view, locks, _channel, _testimonies);
         var unfenced = new UnfencedLocks(_view, _table, _directory, _testimonies);
         _recovery = new LockSpaceRecovery(
-            _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, unfenced);
+            _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, early, unfenced);
         _heartbeats = new Heartbeats(_view, _channel);
         _router = new LockMessageRouter(
-            _view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations, _heartbeats);
+            _view, _channel, _directory, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations,
+            _heartbeats);
         _watch = new PeerWatch(_view, _channel, _recovery, _heartbeats);
         _responder = new InquiryResponder(_view, _table, locks);
         _router.Inquirer = _inquirer = new Inquirer(_view, _channel, _responder);
@@ -190,9 +193,9 @@ public sealed partial class LockSpaceCore
         _inherited.NoteDeparted(departed);
         _channel.BeginGeneration();
         _recovery.BeginGeneration();
+        _directory.BeginGeneration();
         _master.BeginGeneration();
         _mover.BeginGeneration();
-        _directory.BeginGeneration();
         _answers.BeginGeneration();
         _search.BeginGeneration();
         _watch.BeginGeneration();
@@ -312,6 +315,10 @@ public sealed partial class LockSpaceCore
         if (view.IsServing)
         {
             _master.ServeDeferred();
+        }
+        else
+        {
+            _master.ServeEarly();
         }
     }
 }

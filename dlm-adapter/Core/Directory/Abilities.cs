@@ -28,6 +28,9 @@ public enum Abilities : long
     /// <summary>It reports whether a lock that is in the way of a try is in use.</summary>
     UseQuestions = 1 << 10,
 
+    /// <summary>It keeps its directory and its unused trees through a recovery, and takes grants during one.</summary>
+    Continuity = 1 << 11,
+
     /// <summary>A member of this release.</summary>
-    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay | UseQuestions,
+    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay | UseQuestions | Continuity,
 }

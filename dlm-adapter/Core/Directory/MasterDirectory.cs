@@ -30,6 +30,23 @@ internal sealed class MasterDirectory
         _entries[place] = new Entry(resource, master);
     }
 
+    public Entry At(int place) => _entries[place];
+
+    /// <summary>Adds or replaces an entry, and returns the one before; without one, the new one.</summary>
+    public Entry Exchange(Entry told)
+    {
+        int place = _entries.Find(told.Name);
+        if (place < 0)
+        {
+            _entries.Add(told);
+            return told;
+        }
+
+        Entry known = _entries[place];
+        _entries[place] = told;
+        return known;
+    }
+
     public void Remove(ResourceName resource)
     {
         if (_entries.Find(resource) is >= 0 and int place)
@@ -40,7 +57,8 @@ internal sealed class MasterDirectory
 
     public void Clear() => _entries.Clear();
 
-    private readonly record struct Entry(ResourceName Name, MemberId Master) : IPackedEntry
+    /// <summary><paramref name="ToldIn"/> is the recovery in which its master last reported it.</summary>
+    public readonly record struct Entry(ResourceName Name, MemberId Master, Generation ToldIn = default) : IPackedEntry
     {
         uint IPackedEntry.NumberHash => 0; // found by name only
     }

@@ -3,13 +3,15 @@ using Cluster.Membership;
 namespace Cluster.Locks.Mastering;
 
 /// <summary>
-/// Which member is the directory of a resource, and this member's share of the directory. Each generation builds it again.
+/// Which member is the directory of a resource, and this member's share of the directory. An entry outlasts a recovery if
+/// it stays in this share, and both this member and its master continue (<see cref="RecoveryPeers.Continues"/>).
 /// </summary>
-internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel channel)
+internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel channel, RecoveryPeers peers)
 {
     private readonly MasterDirectory _entries = new();
     private readonly SortedDictionary<MemberId, int> _weights = new() { [view.Self] = view.Options.Weight };
     private DirectoryShare[] _shares = [];
+    private DirectoryShare[] _formerShares = [];
 
     public int Count => _entries.Count;
 
@@ -22,9 +24,17 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     /// </summary>
     public ulong TokenFloor { get; private set; }
 
+    /// <summary>Whether this member goes on with the directory of the generation before.</summary>
+    public bool IsKept => _formerShares.Length > 0;
+
     public void BeginGeneration()
     {
-        _entries.Clear();
+        _formerShares = _shares;
+        if (view.Policy != MasteringPolicy.Directory || !peers.Continues(view.Self))
+        {
+            Clear();
+        }
+
         TokenFloor = 0;
         foreach (MemberId departed in _weights.Keys.Where(member => !view.IsMember(member)).ToArray())
         {
@@ -32,7 +42,39 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
         }
     }
 
-    public void Clear() => _entries.Clear();
+    public void Clear()
+    {
+        _entries.Clear();
+        _formerShares = [];
+    }
+
+    /// <summary>After phase 1: whether the directory member of a tree that this member masters still has its entry.</summary>
+    public bool IsKnownTo(MemberId member, ResourceName root)
+    {
+        bool stays = IsKept && Rendezvous.Choose(root, _formerShares) == member;
+        if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.TrustAnyDirectory))
+        {
+            return stays;
+        }
+
+        return stays && peers.Continues(member);
+    }
+
+    /// <summary>After phase 1: a walk that removes the entries which do not outlast this recovery.</summary>
+    public IEnumerable<int> Sweep() => WorkSlice.Walk(() => Count, place =>
+    {
+        MasterDirectory.Entry entry = _entries.At(place);
+        bool isValid = IsValid(entry);
+        if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.KeepStaleEntries))
+        {
+            isValid = true;
+        }
+
+        if (!isValid || MemberFor(entry.Name) != view.Self)
+        {
+            _entries.Remove(entry.Name);
+        }
+    });
 
     /// <summary>See <see cref="LockSpaceOptions.Weight"/>; null until the member has introduced itself.</summary>
     public int? WeightOf(MemberId member) => _weights.TryGetValue(member, out int weight) ? weight : null;
@@ -40,7 +82,14 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     public void SetWeight(MemberId member, int weight) => _weights[member] = weight;
 
     /// <summary>Divides the directory among the members, once all their weights are known.</summary>
-    public void Divide() => _shares = DirectoryShare.Of(view.MemberIds.Select(member => (member, _weights[member])));
+    public void Divide()
+    {
+        _shares = DirectoryShare.Of(view.MemberIds.Select(member => (member, _weights[member])));
+        if (view.Policy != MasteringPolicy.Directory)
+        {
+            Clear();
+        }
+    }
 
     /// <summary>The member whose share has the resource.</summary>
     public MemberId MemberFor(ResourceName resource) => Rendezvous.Choose(resource, _shares);
@@ -51,8 +100,8 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     /// <summary>In a recovery: a member says that it masters a resource of this share.</summary>
     public void Enter(ResourceName resource, MemberId master)
     {
-        MemberId known = _entries.FindOrAdd(resource, master);
-        Invariant.Check(known == master, "a resource has one master");
+        MasterDirectory.Entry known = _entries.Exchange(new(resource, master, view.Generation));
+        Invariant.Check(known.Master == master || !IsValid(known), "a resource has one master");
     }
 
     public void Remove(ResourceName resource) => _entries.Remove(resource);
@@ -88,4 +137,6 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
             channel.Send(member, new LockMessageBody.Forget(resource, tokens));
         }
     }
+
+    private bool IsValid(MasterDirectory.Entry entry) => entry.ToldIn == view.Generation || peers.Continues(entry.Master);
 }

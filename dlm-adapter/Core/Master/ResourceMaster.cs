@@ -12,12 +12,16 @@ internal sealed class ResourceMaster(
     ReliableChannel channel,
     ResourceDirectory directory,
     AnswerReceiver answers,
+    EarlyService early,
     TreeUsage usage)
 {
     private readonly Queue<(MemberId From, LockMessageBody Body)> _deferred = new();
     private TreeMover _mover = null!;
     private IEnumerator<int>? _endOfPass;
     private bool _passDue;
+
+    // None of the deferred operations is one that could be served early.
+    private bool _isSifted;
     private bool _draining;
 
     // While the one that is refused for it is told.
@@ -33,7 +37,7 @@ internal sealed class ResourceMaster(
     /// <summary>Called once, before any input: a move is served in order with all other operations, and makes new ones.</summary>
     public void Connect(TreeMover mover) => _mover = mover;
 
-    /// <summary>The directory is built anew, so what concerns the old one is void; so is what departed members asked.</summary>
+    /// <summary>Lookups and moves count only in their own generation, and what departed members asked is void.</summary>
     public void BeginGeneration()
     {
         _endOfPass = null;
@@ -41,13 +45,15 @@ internal sealed class ResourceMaster(
         for (int left = _deferred.Count; left > 0; left--)
         {
             (MemberId from, LockMessageBody body) = _deferred.Dequeue();
-            bool concernsDirectory =
-                body is LockMessageBody.Lookup or LockMessageBody.Forget or LockMessageBody.Paused or LockMessageBody.TakeOver;
+            bool concernsDirectory = body is LockMessageBody.Lookup or LockMessageBody.Paused or LockMessageBody.TakeOver;
             if (view.IsMember(from) && !concernsDirectory)
             {
                 _deferred.Enqueue((from, body));
             }
         }
+
+        _isSifted = false;
+        early.BeginGeneration(isAble: directory.IsKept && !_passDue && !_deferred.Any(each => each.From == view.Self));
     }
 
     public void DropDeferredOf(MemberId[] departed)
@@ -90,13 +96,31 @@ internal sealed class ResourceMaster(
 
     public void ServeOrDefer(MemberId from, LockMessageBody body)
     {
-        if (view.MayServe)
+        bool hasLease = view.HoldsLease(view.Now);
+        if (hasLease && (view.IsServing || early.Serves(from, body)))
         {
             Serve(from, body);
         }
         else
         {
             _deferred.Enqueue((from, body));
+            _isSifted &= hasLease;
+        }
+    }
+
+    /// <summary>During a recovery: serves the deferred operations that need not wait for its end, before any newer one.</summary>
+    public void ServeEarly()
+    {
+        if (_isSifted || !early.ServesAll || !view.HoldsLease(view.Now))
+        {
+            return;
+        }
+
+        _isSifted = true;
+        for (int left = _deferred.Count; left > 0; left--)
+        {
+            (MemberId from, LockMessageBody body) = _deferred.Dequeue();
+            ServeOrDefer(from, body);
         }
     }
 
@@ -255,9 +279,6 @@ internal sealed class ResourceMaster(
             case LockMessageBody.Lookup lookup:
                 directory.ServeLookup(from, lookup.Resource);
                 break;
-            case LockMessageBody.Forget forget:
-                directory.ServeForget(from, forget.Resource, forget.TokenFloor);
-                break;
             case LockMessageBody.Paused paused:
                 _mover.ServePaused(from, paused);
                 break;
@@ -342,9 +363,10 @@ internal sealed class ResourceMaster(
                     ValueNotValid = completion.ValueNotValid,
                     Range = range,
                     Obstacles = obstacles,
+                    IsEarly = !view.IsRecovered,
                 });
         }
-        else if (!answers.TryComplete(view.Self, view.Generation, completion, value, deadlock, range, obstacles))
+        else if (!answers.TryComplete(view.Self, view.LastCompleted, completion, value, deadlock, range, obstacles))
         {
             TakeBack(completion.Id.Number);
         }

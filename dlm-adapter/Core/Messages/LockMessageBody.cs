@@ -80,6 +80,9 @@ public abstract partial record LockMessageBody
 
         /// <summary>With <see cref="LockStatus.Again"/>: locks that were in the way; null if the master names none.</summary>
         public IReadOnlyList<LockId>? Obstacles { get; init; }
+
+        /// <summary>The master has recovered only the generation before that of the message.</summary>
+        public bool IsEarly { get; init; }
     }
 
     /// <summary>From somebody taken for the master: I am not; look again.</summary>

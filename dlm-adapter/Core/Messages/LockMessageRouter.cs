@@ -10,6 +10,7 @@ namespace Cluster.Locks.Mastering;
 internal sealed class LockMessageRouter(
     LockSpaceView view,
     ReliableChannel channel,
+    ResourceDirectory directory,
     AnswerReceiver answers,
     ResourceMaster master,
     OperationSender sender,
@@ -88,6 +89,12 @@ internal sealed class LockMessageRouter(
             case LockMessageBody.MasterIs found when current:
                 sender.OnMasterIs(found.Resource, found.Master, found.TokenFloor);
                 break;
+            case LockMessageBody.MasterIs late when late.Master == view.Self:
+                recovery.OnLateAnswer(from, late.Resource);
+                break;
+            case LockMessageBody.Forget forget: // Of any generation, because the entry may have been kept.
+                directory.ServeForget(from, forget.Resource, current ? forget.TokenFloor : 0);
+                break;
             case LockMessageBody.Mastered mastered when current:
                 recovery.OnMastered(from, mastered.Resources);
                 break;
@@ -112,8 +119,7 @@ internal sealed class LockMessageRouter(
             case LockMessageBody.Probe or LockMessageBody.Confirm when current:
                 search.Receive(body);
                 break;
-            case LockMessageBody.Lookup or LockMessageBody.Forget or LockMessageBody.Paused or LockMessageBody.TakeOver
-                when current:
+            case LockMessageBody.Lookup or LockMessageBody.Paused or LockMessageBody.TakeOver when current:
                 master.ServeOrDefer(from, body);
                 break;
             case LockMessageBody.Pause pause when current:
@@ -149,8 +155,14 @@ internal sealed class LockMessageRouter(
             ValueSequence = completed.ValueSequence,
             ValueNotValid = completed.ValueNotValid,
         };
+        Generation recovered = completed.IsEarly ? new Generation(generation.Value - 1) : generation;
+        if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.HideEarlyGrants))
+        {
+            recovered = generation;
+        }
+
         if (!answers.TryComplete(
-            from, generation, completion, completed.Value, completed.Deadlock, completed.Range, completed.Obstacles))
+            from, recovered, completion, completed.Value, completed.Deadlock, completed.Range, completed.Obstacles))
         {
             channel.Send(from, new LockMessageBody.Unlock(completed.Number));
         }

@@ -20,6 +20,10 @@ namespace Cluster.Locks.Mastering;
 /// now on. A request that is not granted holds nothing, so nothing of it has to be rebuilt: it is asked again, once, when the
 /// recovery is over.
 /// </para>
+/// <para>
+/// A member that keeps its directory (<see cref="ResourceDirectory.IsKept"/>) does nothing in phase 1 that takes long. It purges
+/// and reports its trees in phase 2, when it knows which entries the others lack, and <see cref="EarlyService"/> goes on.
+/// </para>
 /// </summary>
 internal sealed class LockSpaceRecovery(
     LockSpaceView view,
@@ -31,6 +35,7 @@ internal sealed class LockSpaceRecovery(
     RecoveryPeers peers,
     UnsettledTrees unsettled,
     Remastering remastering,
+    EarlyService early,
     UnfencedLocks unfenced)
 {
     private readonly PhaseBarrier _barrier = new(view, channel, peers);
@@ -63,10 +68,9 @@ internal sealed class LockSpaceRecovery(
             channel.Send(newcomer, view.Introduction);
         }
 
-        table.StartGeneration(view.Generation);
-        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.ForgetGenerationInTokens))
+        if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.PurgeAtStart))
         {
-            table.StartGeneration(new Generation(1));
+            table.PurgeOwners(owner => !view.IsMember(owner));
         }
 
         if (view.Options.Policy == MasteringPolicy.LowestSlot && view.Server != view.Self)
@@ -126,9 +130,24 @@ internal sealed class LockSpaceRecovery(
             return; // of a pass that is broken off here: it is all sent again in the next
         }
 
+        early.StartTokens();
         foreach (AdoptedLock held in locks)
         {
             remastering.TakeClaim(from, held);
+        }
+    }
+
+    /// <summary>The directory of an earlier generation has made this member a master, and may have kept that entry.</summary>
+    public void OnLateAnswer(MemberId from, ResourceName resource)
+    {
+        if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.DropLateAnswers))
+        {
+            return;
+        }
+
+        if (directory.IsKept && !table.Contains(resource) && view.Abilities.Has(from, Abilities.Continuity))
+        {
+            channel.Send(from, new LockMessageBody.Forget(resource, TokenFloor: 0));
         }
     }
 
@@ -206,7 +225,7 @@ internal sealed class LockSpaceRecovery(
             unsettled.TellPeers(_barrier.Collectors);
             unfenced.Testimonies.SendToPeers();
             unfenced.Testimonies.Relay(_barrier.Collectors);
-            _part = _trees.Tidy().Concat(_trees.TellDirectory()).GetEnumerator();
+            _part = (directory.IsKept ? [] : _trees.Tidy().Concat(_trees.TellDirectory())).GetEnumerator();
         }
 
         if (!TryFinishPart())
@@ -230,7 +249,12 @@ internal sealed class LockSpaceRecovery(
             _barrier.Pass();
             BeginPhase(RecoveryPhase.Locks);
             unsettled.TellNewMasters(remastering.UsedTrees());
-            _part = remastering.TellMasters().GetEnumerator();
+            early.EndFirstPhase();
+            master.ServeEarly();
+            sender.SendWhatWasKept();
+            IEnumerable<int> asMaster = directory.IsKept ? _trees.Purge().Concat(_trees.TellDirectory()).Concat(directory.Sweep())
+                : [];
+            _part = asMaster.Concat(remastering.TellMasters()).GetEnumerator();
             if (!TryFinishPart())
             {
                 return;

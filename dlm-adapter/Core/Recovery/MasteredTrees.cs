@@ -24,6 +24,9 @@ internal sealed class MasteredTrees(LockSpaceView view, LockTable table, Reliabl
         }
     });
 
+    public IEnumerable<int> Purge() => WorkSlice.Walk(() => table.RootCount, place => table.PurgeAt(place, IsGone));
+
+    /// <summary>Reports each tree whose entry its directory member lacks.</summary>
     public IEnumerable<int> TellDirectory()
     {
         if (view.Policy == MasteringPolicy.LowestSlot)
@@ -45,6 +48,11 @@ internal sealed class MasteredTrees(LockSpaceView view, LockTable table, Reliabl
     {
         ResourceName root = table.RootAt(place).Name;
         MemberId member = directory.MemberFor(root);
+        if (directory.IsKnownTo(member, root))
+        {
+            return;
+        }
+
         if (member == view.Self)
         {
             directory.Enter(root, member);

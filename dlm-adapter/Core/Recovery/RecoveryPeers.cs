@@ -102,6 +102,18 @@ internal sealed class RecoveryPeers(LockSpaceView view)
     public bool IsNewcomer(MemberId member) =>
         (_peers.TryGetValue(member, out Progress? peer) ? peer.LastCompleted : view.LastCompleted) == Generation.Zero;
 
+    /// <summary>
+    /// Whether the member goes on with the trees and the directory share that it had in the generation before this one. False
+    /// for a peer until it has reported phase 1.
+    /// </summary>
+    public bool Continues(MemberId member)
+    {
+        Generation completed = _peers.TryGetValue(member, out Progress? peer) ? peer.LastCompleted : view.LastCompleted;
+        return completed != Generation.Zero
+            && completed.Next == view.Generation
+            && view.Abilities.Has(member, Abilities.Continuity);
+    }
+
     /// <summary>The size of the peer's value blocks, if it is known to differ from this member's.</summary>
     public int? OtherValueBlockSize(MemberId peer) =>
         _peers[peer].ValueBlockSize is var size && size != 0 && size != view.Options.ValueBlockSize ? size : null;

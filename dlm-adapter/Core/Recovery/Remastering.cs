@@ -8,6 +8,7 @@ internal sealed class Remastering(
     LockTable table,
     LocalLocks locks,
     RouteCache routes,
+    RouteCheck check,
     ReliableChannel channel,
     ResourceDirectory directory,
     RecoveryPeers peers,
@@ -40,7 +41,7 @@ internal sealed class Remastering(
         var batches = new MessageBatches<AdoptedLock>(
             channel, view.Options.BatchSize, static full => new LockMessageBody.Holding(full));
         locks.BeginWalk();
-        foreach (int place in WorkSlice.Walk(() => locks.RouteCount, at => CheckRoute(locks.RouteAt(at)))
+        foreach (int place in WorkSlice.Walk(() => locks.RouteCount, at => check.IsValid(locks.RouteAt(at)))
             .Concat(TellMastersOfPacked(batches)))
         {
             yield return place;
@@ -48,7 +49,7 @@ internal sealed class Remastering(
 
         while (locks.NextOfWalk() is { } local)
         {
-            bool masterInOrder = CheckRoute(local.Route);
+            bool masterInOrder = check.IsValid(local.Route);
             if (local.IsHeld && local.State != LocalLockState.Releasing)
             {
                 if (!masterInOrder)
@@ -166,28 +167,6 @@ internal sealed class Remastering(
                     batches);
             }
         }
-    }
-
-    // Decided once for all locks of a resource: the answer must not change while they are moved.
-    private bool CheckRoute(Route route)
-    {
-        if (route.CheckedIn == view.Generation)
-        {
-            return route.IsValid;
-        }
-
-        route.CheckedIn = view.Generation;
-        route.LookupUnderWay = false; // Lookups count only in their own generation.
-        route.Waiting.Clear();
-        bool wasClaimedPacked = route.Since == view.Generation;
-        route.IsValid = wasClaimedPacked
-            || (route.Locks > 0 && peers.HasKeptLocks(route.Master, route.Since) && !unsettled.Contains(route.Name));
-        if (!route.IsValid)
-        {
-            route.Master = MemberId.None;
-        }
-
-        return route.IsValid;
     }
 
     private MemberId NewMasterOf(ResourceName root) =>

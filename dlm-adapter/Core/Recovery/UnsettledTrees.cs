@@ -22,6 +22,7 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
         foreach (ResourceName root in _roots)
         {
             table.DropTree(root);
+            directory.Remove(root);
         }
     }
 

@@ -228,12 +228,10 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
     }
 
     // Whoever grants is the master, even if it denied that a moment before: it may have become it in between.
+    // An early grant may lower the generation that a lookup has set: its master has not completed that one.
     private static void Prove(Route route, MemberId master, Generation generation)
     {
         route.Master = master;
-        if (generation > route.Since)
-        {
-            route.Since = generation;
-        }
+        route.Since = generation;
     }
 }

@@ -14,9 +14,13 @@ internal sealed class OperationSender(
     ReliableChannel channel,
     ResourceDirectory directory,
     ResourceMaster ownMaster,
+    EarlyService early,
     AnswerReceiver answers)
 {
     private bool _lettingGo;
+
+    /// <summary>False if the lock's operation is kept for <see cref="SendWhatWasKept"/>.</summary>
+    public bool MaySend(LocalLock local) => view.IsServing || early.TryRoute(local);
 
     /// <summary>Sends the operation under way to the master, or finds out first who that is.</summary>
     public void Ask(LocalLock asking)
@@ -95,7 +99,7 @@ internal sealed class OperationSender(
 
     public void SendCancel(LocalLock canceled)
     {
-        if (!view.IsServing)
+        if (!MaySend(canceled))
         {
             return; // told when the recovery is over
         }
@@ -123,14 +127,23 @@ internal sealed class OperationSender(
     }
 
     /// <summary>
-    /// After a recovery: everything that was given up meanwhile, sub-locks before their parents; then what was asked, in the
-    /// order in which the locks were first asked for.
+    /// After each phase of a recovery, as far as it may go: what was given up meanwhile, sub-locks before their parents; then
+    /// what was asked, in the order in which the locks were first asked for.
     /// </summary>
     public void SendWhatWasKept()
     {
         foreach (ulong number in locks.KeptReleases.Reverse().ToArray())
         {
-            if (locks.TryGetValue(number, out LocalLock? local))
+            if (!locks.TryGetValue(number, out LocalLock? local) || !MaySend(local))
+            {
+                continue;
+            }
+
+            if (local.Route.IsPaused && local.SentTo == local.Route.Master)
+            {
+                local.Route.Waiting.Add(number);
+            }
+            else
             {
                 SendRelease(local);
             }
@@ -139,7 +152,7 @@ internal sealed class OperationSender(
         foreach (ulong number in waits.Numbers())
         {
             // One before it may have ended it.
-            if (locks.TryGetValue(number, out LocalLock? local))
+            if (locks.TryGetValue(number, out LocalLock? local) && MaySend(local))
             {
                 SendKeptOperation(local);
             }
@@ -150,9 +163,9 @@ internal sealed class OperationSender(
     public void LetGo(PeerLink link)
     {
         _lettingGo = true;
-        while (view.IsServing && channel.TryLetGo(link, out ulong number))
+        while ((view.IsServing || early.ServesAll) && channel.TryLetGo(link, out ulong number))
         {
-            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent)
+            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && MaySend(local))
             {
                 Ask(local);
             }

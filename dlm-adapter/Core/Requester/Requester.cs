@@ -38,7 +38,7 @@ internal sealed class Requester(
 
         locks.Add(asked);
         view.Summary?.Add(route.Name);
-        if (view.IsServing)
+        if (sender.MaySend(asked))
         {
             sender.Ask(asked);
         }
@@ -80,7 +80,7 @@ internal sealed class Requester(
         converted.Flags = flags;
         converted.SentTo = MemberId.None;
         HolderValues.SetWriting(converted, writes ? value : default);
-        if (view.IsServing)
+        if (sender.MaySend(converted))
         {
             sender.Ask(converted);
         }
@@ -248,7 +248,7 @@ internal sealed class Requester(
         {
             released.Route.Waiting.Add(released.Number);
         }
-        else if (view.IsServing)
+        else if (sender.MaySend(released))
         {
             sender.SendRelease(released);
             return;

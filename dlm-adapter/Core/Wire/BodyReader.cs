@@ -59,6 +59,7 @@ internal static class BodyReader
             Value = Value(wire.Completed.Value),
             ValueSequence = wire.Completed.ValueSequence,
             ValueNotValid = wire.Completed.ValueNotValid,
+            IsEarly = wire.Completed.IsEarly,
             Range = RangeCodec.Read(wire.Completed.Range),
             Obstacles = TryCodec.Read(wire.Completed.Obstacles),
         },

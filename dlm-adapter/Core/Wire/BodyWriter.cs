@@ -63,6 +63,7 @@ internal static class BodyWriter
                     Value = Write(completed.Value),
                     ValueSequence = completed.ValueSequence,
                     ValueNotValid = completed.ValueNotValid,
+                    IsEarly = completed.IsEarly,
                     Range = RangeCodec.Write(completed.Range),
                     Obstacles = { TryCodec.Write(completed.Obstacles) },
                 };

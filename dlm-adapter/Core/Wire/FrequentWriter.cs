@@ -20,7 +20,8 @@ internal static class FrequentWriter
             LockMessageBody.Request { Range: null } request =>
                 head + FieldWriter.LengthOfMessage(FrequentReader.Request, LengthOf(request)),
             LockMessageBody.Unlock { Value.IsNone: true } unlock => head + FieldWriter.LengthOfMessage(FrequentReader.Unlock, LengthOf(unlock)),
-            LockMessageBody.Completed { Value.IsNone: true, Deadlock: null, Range: null, Obstacles: null } completed =>
+            LockMessageBody.Completed { Value.IsNone: true, Deadlock: null, Range: null, Obstacles: null, IsEarly: false }
+                completed =>
                 head + FieldWriter.LengthOfMessage(FrequentReader.Completed, LengthOf(completed)),
             { } other => head + DirectoryCodec.LengthOf(other),
         };

@@ -123,6 +123,7 @@ public sealed class DeadlockTests
     {
         LockId held = Ask(1, "a", LockMode.EX, "t1");
         Ask(2, "b", LockMode.EX, "t2");
+        Ask(2, "a", LockMode.NL, "t3"); // A lock that is alone would be converted during the recovery.
         _space.StopAll(1);
         _space.StartAll(2);
         Assert.Equal(LockCallResult.Accepted, _space.Convert(held, LockMode.PR));

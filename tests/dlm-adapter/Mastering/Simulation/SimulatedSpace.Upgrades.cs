@@ -20,6 +20,12 @@ internal sealed partial class SimulatedSpace
 
     public bool MixesReleases { get; init; }
 
+    /// <summary>Every third member recovers as release 0.8.0 does.</summary>
+    public bool MixesContinuity { get; init; }
+
+    /// <summary>Grants that users got while their member recovered.</summary>
+    public int EarlyGrants { get; private set; }
+
     /// <summary>Recovered generations that master by use, after one that did not.</summary>
     public int Upgrades { get; private set; }
 
@@ -32,6 +38,11 @@ internal sealed partial class SimulatedSpace
     {
         options = options with { SliceSize = SliceSize };
         options = IsLarge ? options with { MaxMeshMembers = _random.Chance(0.1) ? 3 : 1 } : options;
+        if (MixesContinuity && options.Self.Value % 3 == 0)
+        {
+            return options with { Abilities = Abilities.All & ~Abilities.Continuity };
+        }
+
         if (!MixesReleases)
         {
             return options;

@@ -300,6 +300,7 @@ internal sealed partial class SimulatedSpace
             }
 
             _trace?.Add($"{_now} {member.Id}: {completion}");
+            EarlyGrants += completion.Status == LockStatus.Granted && member.Core.State == LockSpaceState.Recovering ? 1 : 0;
             ValueContents value = member.Core.ValueOf(completion.Id, out bool isValid);
             Ledger.LearnRange(completion, member.Core.RangeOf(completion.Id));
             Ledger.Completed(completion, new RecordedValue(isValid ? LockLedger.Text(value) : "", isValid));

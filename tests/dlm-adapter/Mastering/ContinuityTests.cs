@@ -1,0 +1,237 @@
+using Cluster.Locks.Mastering.Tests.Simulation;
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering.Tests;
+
+/// <summary>What a recovery keeps, and what goes on during it. Each story has the mutant that breaks it.</summary>
+[Tier(Tier.Default)]
+[CpuBound]
+public sealed class ContinuityTests
+{
+    private const int Many = 60;
+
+    private readonly LockSpaceDriver _space = new(MasteringPolicy.Directory);
+    private RecoveryMutations _mutant;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_promise_breaks_in_slow_recoveries(bool mixed) => Simulate(mixed, first: 2, seeds: 20);
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_promise_breaks_on_further_seeds(bool mixed) => Simulate(mixed, first: 1000, seeds: 1000);
+
+    [Tier(Tier.Shipped)]
+    [Fact]
+    public void Each_mutant_breaks_its_story()
+    {
+        Catch(RecoveryMutations.PurgeAtStart, test => test.A_lock_that_is_replayed_is_not_given_away());
+        Catch(RecoveryMutations.NewTokensAtStart, test => test.Tokens_grow_when_a_served_tree_turns_out_to_be_unsettled());
+        Catch(RecoveryMutations.ServeAdopted, test => test.A_new_master_waits_for_all_claims());
+        Catch(RecoveryMutations.HideEarlyGrants, test => test.A_lock_granted_in_a_recovery_outlasts_a_second_failure());
+        Catch(RecoveryMutations.TrustAnyDirectory, test => test.A_released_member_is_told_its_whole_share());
+        Catch(RecoveryMutations.KeepStaleEntries, test => test.The_name_of_a_dead_master_is_free());
+        Catch(RecoveryMutations.DropLateAnswers, test => test.A_lookup_that_is_answered_too_late_leaves_no_entry());
+    }
+
+    [Fact]
+    public void A_join_moves_only_the_share_of_the_newcomer()
+    {
+        Begin(1, 2);
+        HoldMany(1);
+        _space.Add(3, 3);
+        _space.StartAll(2);
+        Settle();
+
+        var told = _space.Sent.Where(sent => sent.Body is LockMessageBody.Mastered).ToArray();
+        Assert.Equal([3UL], told.Select(sent => sent.To).Distinct());
+        Assert.Equal(Many, _space.Members.Sum(member => _space[member].Counters.DirectoryEntries));
+    }
+
+    [Fact]
+    public void A_master_serves_its_own_users_before_any_peer_has_answered()
+    {
+        Begin(1, 2);
+        _space.Unlock(Ask(1, "own", LockMode.EX));
+        _space.Add(3, 3);
+        _space.Start(1, 2);
+
+        for (int again = 0; again < 3; again++)
+        {
+            LockId held = _space.Request(1, "own", LockMode.EX);
+            Assert.True(_space.IsGranted(held));
+            _space.Unlock(held);
+        }
+    }
+
+    [Fact]
+    public void A_lock_granted_in_a_recovery_outlasts_a_second_failure()
+    {
+        Begin(1, 2, 3);
+        string name = _space.NameFor(2);
+        HoldMany(3);
+        Ask(1, name, LockMode.NL);
+        _space.Unlock(Ask(2, name, LockMode.EX));
+        _space.StartAll(2);
+        LockId early = Ask(2, name, LockMode.EX);
+        Assert.True(_space.IsGranted(early) && _space[1].State == LockSpaceState.Recovering);
+
+        _space.Kill(3);
+        _space.StartAll(3);
+        Settle();
+        LockId next = Ask(1, name, LockMode.EX);
+        Assert.False(_space.IsGranted(next));
+        _space.Unlock(early);
+        Settle();
+        Assert.True(_space.Granted(next).Token > _space.Granted(early).Token);
+    }
+
+    [Fact]
+    public void A_lock_that_is_replayed_is_not_given_away()
+    {
+        Begin(1, 2);
+        _space.Unlock(Ask(1, "r", LockMode.NL));
+        ReplaceSecond("r", LockMode.EX, _space.Granted(Ask(2, "r", LockMode.EX)).Token);
+        LockId asked = _space.Request(1, "r", LockMode.EX);
+        Settle();
+        Assert.False(_space.IsGranted(asked));
+    }
+
+    [Fact]
+    public void Tokens_grow_when_a_served_tree_turns_out_to_be_unsettled()
+    {
+        Begin(1, 2);
+        _space.Unlock(Ask(1, "r", LockMode.NL));
+        LockId released = Ask(2, "r", LockMode.NL);
+        _space.Unlock(released);
+        _space.DeliverAll();
+        ReplaceSecond("r", LockMode.NL, _space.Granted(released).Token);
+        LockId early = _space.Request(1, "r", LockMode.EX);
+        _space.Unlock(early);
+        Settle();
+        Assert.True(_space.Granted(Ask(3, "r", LockMode.EX)).Token > _space.Granted(early).Token);
+    }
+
+    [Fact]
+    public void A_new_master_waits_for_all_claims()
+    {
+        Begin(1, 2, 3);
+        string name = _space.NameFor(1);
+        HoldMany(2);
+        Ask(3, name, LockMode.NL);
+        Ask(1, name, LockMode.NL);
+        Ask(2, name, LockMode.EX);
+        _space.Kill(3);
+        _space.StartAll(2);
+        _space.DeliverAll();
+        while (_space[1].HasBacklog)
+        {
+            _space.Do(1, core => core.Tick(_space.Now));
+        }
+
+        Assert.False(_space.IsGranted(Ask(1, name, LockMode.EX)));
+    }
+
+    [Fact]
+    public void A_released_member_is_told_its_whole_share()
+    {
+        _space.Options = _space.Options with { Abilities = Abilities.All & ~Abilities.Continuity };
+        _space.Add(2, 2);
+        Begin(1);
+        string name = _space.NameFor(2);
+        Ask(1, name, LockMode.EX);
+        _space.StartAll(2);
+        Settle();
+        Assert.False(_space.IsGranted(Ask(2, name, LockMode.EX)));
+    }
+
+    [Fact]
+    public void The_name_of_a_dead_master_is_free()
+    {
+        Begin(1, 2);
+        Ask(2, _space.NameFor(1), LockMode.EX);
+        _space.Kill(2);
+        _space.StartAll(2);
+        Settle();
+        Assert.Equal(0, _space[1].Counters.DirectoryEntries);
+    }
+
+    [Fact]
+    public void A_lookup_that_is_answered_too_late_leaves_no_entry()
+    {
+        Begin(1, 2);
+        string name = _space.NameFor(1);
+        _space.Cancel(_space.Request(2, name, LockMode.EX));
+        _space.DeliverAll((from, _) => from == 2);
+        _space.StartAll(2);
+        Settle();
+        Assert.True(_space.IsGranted(Ask(1, name, LockMode.EX)));
+    }
+
+    private static void Catch(RecoveryMutations mutant, Action<ContinuityTests> story) =>
+        Assert.True(Record.Exception(() => story(new() { _mutant = mutant })) is not null, $"{mutant} was not caught");
+
+    // Even seeds have a directory.
+    private static void Simulate(bool mixed, int first, int seeds)
+    {
+        int early = 0;
+        for (int seed = first; seed < first + (2 * seeds); seed += 2)
+        {
+            var space = new SimulatedSpace((ulong)seed, LockSpaceMutations.None)
+            {
+                SliceSize = 2 + (seed % 7),
+                MixesContinuity = mixed,
+                IsLarge = !mixed && seed % 11 < 3,
+            };
+            Exception? broken = Record.Exception(() => space.Run(3000));
+            Assert.True(broken is null, $"seed {seed}: {broken}");
+            early += space.EarlyGrants;
+        }
+
+        Assert.True(early > seeds / 4, $"too tame: {early} grants during recoveries");
+    }
+
+    private void Begin(params ulong[] members)
+    {
+        _space.Options = _space.Options with { Abilities = Abilities.All, SliceSize = 8, RecoveryMutations = _mutant };
+        Array.ForEach(members, member => _space.Add(member, (int)member));
+        _space.Started();
+    }
+
+    private LockId Ask(ulong member, string name, LockMode mode)
+    {
+        LockId asked = _space.Request(member, name, mode);
+        _space.DeliverAll();
+        return asked;
+    }
+
+    private void HoldMany(ulong member)
+    {
+        for (int each = 0; each < Many; each++)
+        {
+            Ask(member, $"many{each}", LockMode.EX);
+        }
+    }
+
+    // Member 3 succeeds member 2 with one replayed lock. No message of that recovery has arrived yet.
+    private void ReplaceSecond(string name, LockMode mode, FencingToken token)
+    {
+        _space.Kill(2);
+        _space.Add(3, 3);
+        _space[3].Restore(_space.Request(3, name, mode), new RestoredLock(new MemberId(2), token));
+        GroupMember[] members = [LockSpaceDriver.MemberOf(1, 1), LockSpaceDriver.MemberOf(3, 3)];
+        foreach (ulong member in _space.Members)
+        {
+            _space.Do(member, core => core.Start(new Generation(2), members, [LockSpaceDriver.MemberOf(2, 2)], _space.Now));
+        }
+    }
+
+    private void Settle()
+    {
+        _space.FinishWork();
+        Assert.All(_space.Members, member => Assert.Equal(LockSpaceState.Granting, _space[member].State));
+    }
+}
