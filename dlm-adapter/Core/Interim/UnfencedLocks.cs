@@ -42,7 +42,7 @@ internal sealed class UnfencedLocks(LockSpaceView view, LockTable table, Resourc
         }
 
         table.IsWithheld = withheld.Count == 0 ? null : root => withheld.Exists(withholds => withholds(root));
-        remastering.AdoptUnsettled();
+        _ = remastering.AdoptUnsettled().Count(); // In this step, so that no grant finds the table without a listed lock.
         PutBack(postponed);
     }
 

@@ -41,7 +41,7 @@ internal sealed class LockSpaceRecovery(
     private readonly PhaseBarrier _barrier = new(view, channel, peers);
     private readonly MasteredTrees _trees = new(view, table, channel, directory);
 
-    // What is left of this member's part of the phase.
+    // What is left of this member's part of the phase, or of its adoptions after the last one.
     private IEnumerator<int>? _part;
     private RecoveryPhase _phase;
     private MonotonicTime _phaseSince;
@@ -248,13 +248,13 @@ internal sealed class LockSpaceRecovery(
 
             _barrier.Pass();
             BeginPhase(RecoveryPhase.Locks);
-            unsettled.TellNewMasters(remastering.UsedTrees());
             early.EndFirstPhase();
             master.ServeEarly();
             sender.SendWhatWasKept();
             IEnumerable<int> asMaster = directory.IsKept ? _trees.Purge().Concat(_trees.TellDirectory()).Concat(directory.Sweep())
                 : [];
-            _part = asMaster.Concat(remastering.TellMasters()).GetEnumerator();
+            _part = asMaster.Concat(unsettled.TellNewMasters(remastering.UsedTrees())).Concat(remastering.TellMasters())
+                .GetEnumerator();
             if (!TryFinishPart())
             {
                 return;
@@ -270,7 +270,9 @@ internal sealed class LockSpaceRecovery(
         if (isComplete)
         {
             _barrier.Pass();
-            Complete();
+            _phase = RecoveryPhase.None;
+            _part = (view.Unfenced.Count == 0 ? remastering.AdoptUnsettled() : []).GetEnumerator();
+            TryFinishPart();
         }
     }
 
@@ -340,7 +342,14 @@ internal sealed class LockSpaceRecovery(
         if (_part is not null && IsRecovering && !view.HasDeclared && view.Slice.TryFinish(ref _part))
         {
             _phaseSince = view.Now;
-            _barrier.Reach(_phase);
+            if (_phase == RecoveryPhase.None)
+            {
+                Complete();
+            }
+            else
+            {
+                _barrier.Reach(_phase);
+            }
         }
 
         return _part is null;
@@ -348,7 +357,6 @@ internal sealed class LockSpaceRecovery(
 
     private void Complete()
     {
-        _phase = RecoveryPhase.None;
         unfenced.Protect(remastering);
         remastering.Inherited.Confirm();
         unsettled.Clear();

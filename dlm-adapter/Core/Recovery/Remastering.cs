@@ -81,13 +81,8 @@ internal sealed class Remastering(
     public HashSet<ResourceName> ClaimedAfter(Generation generation) => _kept.GrantedAfter(generation);
 
     /// <summary>As new master, when all claims have arrived.</summary>
-    public void AdoptUnsettled()
-    {
-        foreach ((MemberId owner, AdoptedLock held) in _kept.TakeInOrder(inherited.Mutation))
-        {
-            Adopt(owner, held, mayBeOutdated: true);
-        }
-    }
+    public IEnumerable<int> AdoptUnsettled() =>
+        _kept.TakeInOrder(inherited.Mutation, (owner, held) => Adopt(owner, held, mayBeOutdated: true));
 
     // In NL it harms no holder, and its sub-locks and its release need no special case.
     private void Refuse(MemberId owner, in AdoptedLock held)

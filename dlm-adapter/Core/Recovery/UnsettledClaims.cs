@@ -29,19 +29,29 @@ internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsett
     /// Parents before sub-locks. Then what members have kept before what users have replayed, and later grants before earlier
     /// ones: of two grants that conflict, the earlier was released before the later was made.
     /// </summary>
-    public List<(MemberId Owner, AdoptedLock Held)> TakeInOrder(ReplayMutation mutation)
+    public IEnumerable<int> TakeInOrder(ReplayMutation mutation, Action<MemberId, AdoptedLock> adopt)
     {
-        var ordered = _kept.OrderBy(each => each.Depth)
-            .ThenBy(each => peers.IsNewcomer(each.Owner))
-            .ThenByDescending(each => each.Held.Token);
-        if (Mutants.IsOn(mutation, ReplayMutation.OutdatedClaimWins))
+        PriorityQueue<int, (int Depth, bool IsReplayed, ulong Age, int Arrival)> ordered = new(_kept.Count);
+        for (int at = 0; at < _kept.Count; at++)
         {
-            ordered = _kept.OrderBy(each => each.Depth).ThenBy(each => each.Held.Token);
+            (MemberId owner, AdoptedLock held, int depth) = _kept[at];
+            var rank = (depth, peers.IsNewcomer(owner), ~held.Token.Value, at);
+            if (Mutants.IsOn(mutation, ReplayMutation.OutdatedClaimWins))
+            {
+                rank = (depth, false, held.Token.Value, at);
+            }
+
+            ordered.Enqueue(at, rank);
+            yield return at;
         }
 
-        List<(MemberId, AdoptedLock)> taken = [.. ordered.Select(each => (each.Owner, each.Held))];
+        while (ordered.TryDequeue(out int next, out _))
+        {
+            adopt(_kept[next].Owner, _kept[next].Held);
+            yield return next;
+        }
+
         Clear();
-        return taken;
     }
 
     /// <summary>The resources with a kept claim that was granted in a later generation than this.</summary>

@@ -9,17 +9,19 @@ namespace Cluster.Locks.Mastering;
 /// </summary>
 internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, ReliableChannel channel, ResourceDirectory directory)
 {
-    private readonly SortedSet<ResourceName> _roots = [];
+    private readonly PackedTable<Root> _roots = new();
 
-    public bool Contains(ResourceName root) => _roots.Count > 0 && _roots.Contains(root);
+    private IEnumerable<ResourceName> All => Enumerable.Range(0, _roots.Count).Select(place => _roots[place].Name);
+
+    public bool Contains(ResourceName root) => _roots.Count > 0 && _roots.Find(root) >= 0;
 
     public void Clear() => _roots.Clear();
 
     /// <summary>Adds the moves that this member knows of, and drops all unsettled trees from the table.</summary>
     public void BeginGeneration(IEnumerable<ResourceName> moving)
     {
-        _roots.UnionWith(moving);
-        foreach (ResourceName root in _roots)
+        Learn([.. moving]);
+        foreach (ResourceName root in All)
         {
             table.DropTree(root);
             directory.Remove(root);
@@ -32,8 +34,9 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
         foreach (ResourceName root in roots)
         {
             // Once: what is here afterwards comes from its holders.
-            if (_roots.Add(root))
+            if (!Contains(root))
             {
+                _roots.Add(new Root(root));
                 table.DropTree(root);
                 directory.Remove(root);
             }
@@ -57,7 +60,7 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
             return;
         }
 
-        foreach (ResourceName[] batch in _roots.Chunk(view.Options.BatchSize))
+        foreach (ResourceName[] batch in All.Chunk(view.Options.BatchSize))
         {
             Array.ForEach(peers, peer => channel.Send(peer, new LockMessageBody.Unsettled(batch)));
         }
@@ -65,7 +68,7 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
 
     /// <summary>A tree's new master may hear of it from a third member only after the first holder has sent its locks.</summary>
     /// <param name="used">The trees that this member has locks in. In a large lock space it tells only their masters.</param>
-    public void TellNewMasters(IEnumerable<ResourceName> used)
+    public IEnumerable<int> TellNewMasters(IEnumerable<ResourceName> used)
     {
         if (view.HasFallenBack)
         {
@@ -74,15 +77,24 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
 
         var batches = new MessageBatches<ResourceName>(
             channel, view.Options.BatchSize, static full => new LockMessageBody.Unsettled(full));
-        foreach (ResourceName root in view.MeshLimit.IsExceeded && _roots.Count > 0 ? used.Where(Contains).Distinct() : _roots)
+        IEnumerable<ResourceName> told = view.MeshLimit.IsExceeded && _roots.Count > 0 ? [.. used.Where(Contains).Distinct()]
+            : All;
+        foreach (ResourceName root in told)
         {
             MemberId master = view.Policy == MasteringPolicy.LowestSlot ? view.Server : directory.MemberFor(root);
             if (master != view.Self)
             {
                 batches.Add(master, root);
             }
+
+            yield return 0;
         }
 
         batches.SendRest();
+    }
+
+    private readonly record struct Root(ResourceName Name) : IPackedEntry
+    {
+        uint IPackedEntry.NumberHash => 0; // found by name only
     }
 }

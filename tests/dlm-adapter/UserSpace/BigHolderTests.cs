@@ -1,0 +1,46 @@
+using Cluster.Locks.Hosting;
+using Cluster.Locks.UserSpace.Client;
+using Cluster.Locks.UserSpace.Server;
+
+namespace Cluster.Locks.UserSpace.Tests;
+
+/// <summary>A client with many more locks than one slice handles.</summary>
+public sealed class BigHolderTests : IAsyncDisposable
+{
+    private const int Slices = 40;
+
+    private readonly SeveralLockds _lockds = new();
+
+    public ValueTask DisposeAsync() => _lockds.DisposeAsync();
+
+    [Fact]
+    public async Task Its_locks_outlast_a_join_and_the_gate_opens_during_their_release()
+    {
+        Lockd first = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        LockdClient holder = await _lockds.ConnectAsync(0, "s");
+        foreach (int[] some in Enumerable.Range(0, Slices * LockSpaceHost.SliceSize).Chunk(LockSpaceHost.SliceSize))
+        {
+            await Task.WhenAll(some.Select(each => holder.LockAsync($"r{each}", LockMode.EX).AsTask()));
+        }
+
+        await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        LockdClient other = await _lockds.ConnectAsync(1, "s");
+        Task[] waiting = [.. Enumerable.Range(0, 20).Select(each => other.LockAsync($"r{each * 999}", LockMode.EX).AsTask())];
+        await Eventually.Ends(other.LockAsync("free", LockMode.EX).AsTask(), "a lock after the join");
+        Assert.DoesNotContain(waiting, request => request.IsCompleted);
+
+        LockSpaceHost host = first.Hosts.Single();
+        Task released = Eventually.Ends(Task.WhenAll([.. waiting, holder.DisposeAsync().AsTask()]), "the release");
+        HashSet<int> seen = [];
+        for (; !released.IsCompleted; Thread.Sleep(1))
+        {
+            lock (host.Gate)
+            {
+                seen.Add(host.LockCount);
+            }
+        }
+
+        await released;
+        Assert.Contains(seen, count => count is > 0 and < Slices * LockSpaceHost.SliceSize);
+    }
+}
