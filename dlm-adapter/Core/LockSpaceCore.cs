@@ -11,8 +11,8 @@ namespace Cluster.Locks.Mastering;
 /// shell ends the stay.
 /// </summary>
 /// <remarks>
-/// Every grant (at the master) and every completion (at the holder) asks the lease at that moment (S2). Without it, operations are
-/// kept in order and carried out afterwards. So are those in a recovery that <see cref="EarlyService"/> does not cover.
+/// Every grant (at the master) and every completion (at the holder) asks the lease at that moment (S2). Without it, operations
+/// are kept in order and carried out afterwards. So are those in a recovery that <see cref="EarlyService"/> does not cover.
 /// </remarks>
 public sealed partial class LockSpaceCore
 {
@@ -77,7 +77,8 @@ public sealed partial class LockSpaceCore
 
         _inherited = new InheritedLocks(_view, locks, waits, _answers, unsettled);
         _view.Abilities.Require(Abilities.Replay, () => _inherited.AwaitsRecovery);
-        var remastering = new Remastering(_view, _table, locks, _routes, check, _channel, _directory, peers, unsettled, _inherited);
+        var remastering = new Remastering(
+            _view, _table, locks, _routes, check, _channel, _directory, peers, unsettled, _inherited);
         _testimonies = new Testimonies(_view, _channel);
         _witness = new Witness(_view, _table, _channel, _directory, _master, _mover, _testimonies);
         _declarations = new Declarations(_view, locks, _channel, _testimonies);

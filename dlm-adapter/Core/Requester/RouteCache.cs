@@ -62,7 +62,9 @@ internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
     /// <summary>Drops the routes that have been idle for long enough.</summary>
     public void ForgetIdle()
     {
-        while (_idle.First is { } oldest && oldest.Value.IdleSince + view.Options.IdleResource <= view.Now && view.Slice.TryVisit())
+        while (_idle.First is { } oldest
+            && oldest.Value.IdleSince + view.Options.IdleResource <= view.Now
+            && view.Slice.TryVisit())
         {
             _idle.Remove(oldest);
             if (oldest.Value.LookupUnderWay || oldest.Value.IsPaused)

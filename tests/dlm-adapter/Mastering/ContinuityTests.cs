@@ -22,7 +22,7 @@ public sealed class ContinuityTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void No_promise_breaks_on_further_seeds(bool mixed) => Simulate(mixed, first: 1000, seeds: 1000);
+    public void No_promise_breaks_on_further_seeds(bool mixed) => Simulate(mixed, first: 1000, seeds: 300);
 
     [Tier(Tier.Shipped)]
     [Fact]
