@@ -177,21 +177,24 @@ public sealed class ContinuityTests
     // Even seeds have a directory.
     private static void Simulate(bool mixed, int first, int seeds)
     {
-        int early = 0;
+        (int early, int undecided) = (0, 0);
         for (int seed = first; seed < first + (2 * seeds); seed += 2)
         {
             var space = new SimulatedSpace((ulong)seed, LockSpaceMutations.None)
             {
                 SliceSize = 2 + (seed % 7),
+                HistoryLimit = 20_000,
                 MixesContinuity = mixed,
                 IsLarge = !mixed && seed % 11 < 3,
             };
             Exception? broken = Record.Exception(() => space.Run(3000));
             Assert.True(broken is null, $"seed {seed}: {broken}");
             early += space.EarlyGrants;
+            undecided += space.Ledger.IsUndecided ? 1 : 0;
         }
 
         Assert.True(early > seeds / 4, $"too tame: {early} grants during recoveries");
+        Assert.True(undecided <= 1 + (seeds / 10), $"{undecided} histories are undecided");
     }
 
     private void Begin(params ulong[] members)

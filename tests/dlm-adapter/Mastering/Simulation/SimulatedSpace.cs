@@ -80,6 +80,8 @@ internal sealed partial class SimulatedSpace
     /// <summary>The most entries that one input may visit.</summary>
     public int SliceSize { get; init; } = 64;
 
+    public int HistoryLimit { get; init; } = Cluster.Linearizability.LinearizabilityChecker.DefaultLimit;
+
     public int Deaths { get; private set; }
 
     /// <summary>Trees that moved to another master.</summary>
@@ -104,7 +106,7 @@ internal sealed partial class SimulatedSpace
 
         Heal();
         Moves += _members.Sum(m => m.Core.Counters.TreesTaken);
-        Ledger.CheckHistory();
+        Ledger.CheckHistory(HistoryLimit);
     }
 
     private void Step()

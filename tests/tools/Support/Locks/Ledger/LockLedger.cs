@@ -114,12 +114,12 @@ internal sealed partial class LockLedger
     /// <summary>
     /// Whether everything that the users were told could have happened in one order, by the sequential specification.
     /// </summary>
-    public void CheckHistory()
+    public void CheckHistory(int limit = LinearizabilityChecker.DefaultLimit)
     {
         _left.ForEach(leaving => Record(leaving.Lock, null, [leaving.Call]));
         CheckResult<LockCall> result = HasRanges
-            ? LinearizabilityChecker.Check(new RangeSpecification(), _history)
-            : LinearizabilityChecker.Check(new LockSpecification(), _history);
+            ? LinearizabilityChecker.Check(new RangeSpecification(), _history, limit)
+            : LinearizabilityChecker.Check(new LockSpecification(), _history, limit);
         if (result.Verdict == Verdict.NotLinearizable)
         {
             throw new Violation($"history: {result}");
