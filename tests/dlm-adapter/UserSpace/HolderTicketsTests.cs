@@ -40,6 +40,23 @@ public sealed class HolderTicketsTests
         }
     }
 
+    [Fact]
+    public void A_successor_leaves_the_marks_of_the_latest_members_for_the_daemon()
+    {
+        using TemporaryFolder folder = new();
+        string[] formers = [.. Enumerable.Range(1, 10).Select(member => folder[$"lockd.sock+s+{member}.idle"])];
+        for (int i = 0; i < formers.Length; i++)
+        {
+            File.WriteAllText(formers[i], "marks");
+            File.SetLastWriteTimeUtc(formers[i], DateTime.UnixEpoch.AddDays(i));
+        }
+
+        IdleMarks marks = new(folder["lockd.sock"], "s", new(11), new CapturingLogger());
+        marks.Remove(marks.TryAdd()!);
+
+        Assert.Equal(formers.Skip(2), formers.Where(File.Exists));
+    }
+
     // The client library sends an unanswered release again on a new connection, where it would undo the registration.
     [Fact]
     public async Task A_process_is_registered_again_only_after_its_release_is_answered()

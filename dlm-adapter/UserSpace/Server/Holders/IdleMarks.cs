@@ -12,6 +12,7 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed class IdleMarks(string socketPath, string space, MemberId member, ILogger logger)
 {
     private const int PageBytes = 4096;
+    private const int FormerFilesKept = 8;
 
     private readonly string _prefix = Path.GetFullPath($"{socketPath}+{space}+");
     private readonly Stack<uint> _free = new();
@@ -54,10 +55,16 @@ internal sealed class IdleMarks(string socketPath, string space, MemberId member
         }
     }
 
-    // The daemon has read the files of former members when they went.
+    // The daemon reads a killed member's file only after the grace, or when it runs again itself. So the latest ones stay.
     private GrantFile Create()
     {
-        Array.ForEach(Directory.GetFiles(Path.GetDirectoryName(_prefix)!, $"{Path.GetFileName(_prefix)}*.idle"), File.Delete);
+        File.Delete(FullPath);
+        string[] formers = Directory.GetFiles(Path.GetDirectoryName(_prefix)!, $"{Path.GetFileName(_prefix)}*.idle");
+        foreach (string old in formers.OrderByDescending(path => File.GetLastWriteTimeUtc(path)).Skip(FormerFilesKept))
+        {
+            File.Delete(old);
+        }
+
         return new GrantFile(FullPath, logger);
     }
 }
