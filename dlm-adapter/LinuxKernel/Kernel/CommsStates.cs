@@ -19,5 +19,5 @@ internal static class CommsStates
         let state = BestEffort.ReadText($"{folder}/state")?.Trim()
         where state is not (null or "CLOSED")
         orderby node % Buckets, state == "ESTABLISHED"
-        select new Input.Lingers(space, node, WasHeard: state != "FIN_WAIT1")).FirstOrDefault();
+        select new Input.Lingers(space, node, WasHeard: state is not ("ESTABLISHED" or "FIN_WAIT1"))).FirstOrDefault();
 }

@@ -30,6 +30,19 @@ public sealed class ClosingTests
         Assert.Equal(ends ? "comms: remove node 3" : "", string.Join("; ", effects.OfType<KernelEffect>()));
     }
 
+    [Theory]
+    [InlineData("ESTABLISHED", false)]
+    [InlineData("FIN_WAIT1", false)]
+    [InlineData("FIN_WAIT2", true)]
+    public void A_peer_has_not_heard_of_a_close_that_is_unsent_or_unanswered(string state, bool wasHeard)
+    {
+        using TemporaryFolder top = new();
+        Directory.CreateDirectory(top["2"]);
+        File.WriteAllText(top["2/state"], $"{state}\n");
+
+        Assert.Equal(new Input.Lingers("fs", 2, wasHeard), CommsStates.Awaited("fs", top.Path));
+    }
+
     [Fact]
     public void The_awaited_connection_is_the_first_open_one_in_the_kernels_order()
     {
