@@ -8,8 +8,8 @@
 {{- $issuer := dict "root" . "account" (printf "%s-issuer" $name) }}
 {{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" $global) $worker) }}
 rules:
-  - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
 {{- if $fencers }}
+  - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [pods], verbs: [list] }
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
@@ -21,6 +21,9 @@ rules:
   - { apiGroups: [""], resources: [nodes/status, pods/status], verbs: [patch] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
+{{- if not $fencers }}
+  - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
+{{- end }}
 {{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $global "namespace" "default") $fencer) }}
 rules:
   - { apiGroups: [""], resources: [events], verbs: [create] }
