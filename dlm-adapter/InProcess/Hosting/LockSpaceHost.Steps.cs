@@ -19,6 +19,8 @@ internal sealed partial class LockSpaceHost
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(10);
 
     private MonotonicTime _leaseGiven = MonotonicTime.DistantPast;
+    private MonotonicTime _tickedAt;
+    private TickPace? _pace;
     private bool _broken;
     private bool _isSliceQueued;
     private bool _wasOverdue;
@@ -62,7 +64,10 @@ internal sealed partial class LockSpaceHost
             {
                 CarryOut();
                 Inquiries.Deliver();
-                HastenTick(now);
+                if (_pace is { } pace && pace.IsSlowed(now))
+                {
+                    pace.Hasten(TickDueAt(now));
+                }
             }
 
             if (Core.HasBacklog && !_isSliceQueued)
@@ -211,13 +216,14 @@ internal sealed partial class LockSpaceHost
         {
             lock (Gate)
             {
-                _slowed = null;
+                _pace = null;
             }
         }
     }
 
     private async Task TickAsync(PeriodicTimer timer, CancellationToken stop)
     {
+        TickPace pace = new(timer);
         long reportedAt = Stopwatch.GetTimestamp();
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
         {
@@ -228,9 +234,10 @@ internal sealed partial class LockSpaceHost
                     return;
                 }
 
-                _slowed = null;
+                _pace = null;
                 Step(this, static (host, now) =>
                 {
+                    host._tickedAt = now;
                     host.Observer?.OnTick(now);
                     host._publisher?.Tick(host._duties.IsMaintained && host.MayBeSetAside, now);
                     if (host.Core.NextTick <= now)
@@ -239,7 +246,11 @@ internal sealed partial class LockSpaceHost
                     }
                 });
                 Port.Flush(now: false); // of messages whose connection ended before it was told that it had caught up
-                PaceTicks(timer);
+                if (!IsEnded)
+                {
+                    pace.Plan(_tickedAt, TickDueAt(_tickedAt));
+                    _pace = pace;
+                }
             }
 
             if (Stopwatch.GetElapsedTime(reportedAt) >= GroupDuties.ReportInterval)
@@ -251,6 +262,12 @@ internal sealed partial class LockSpaceHost
             }
         }
     }
+
+    // The observer and the summary are polled, and a request may be waiting for one of them.
+    private MonotonicTime TickDueAt(MonotonicTime now) =>
+        Observer is not null || _duties.IsMaintained || Users.Counters.Waiting > 0
+            ? now
+            : TickPace.DueAt(now, _leaseGiven, Core.NextTick);
 
     // Only at the second check in a row: a process that wakes from a pause has yet to read the renewals.
     private void EndHoldersIfOverdue()
