@@ -20,6 +20,27 @@ public sealed class GrantingTests
     }
 
     [Fact]
+    public async Task An_unlock_reaches_the_master_although_its_caller_blocks_the_loop()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2);
+        await using HeldLock mastered = await cluster[0].Lock("r", LockMode.NL);
+        for (int round = 0; round < 5; round++)
+        {
+            await Eventually.Ends(Task.Run(UnlockAndBlockAsync, CancellationToken.None), "the unlock", cluster.Describe);
+        }
+
+        // A remote grant resumes its caller on the loop.
+        async Task UnlockAndBlockAsync()
+        {
+            HeldLock held = await cluster[1].Space.LockAsync("r", LockMode.EX);
+            await held.UnlockAsync();
+            Task<HeldLock> next = cluster[0].Lock("r", LockMode.EX);
+            Assert.True(SpinWait.SpinUntil(() => next.IsCompleted, Eventually.Deadline));
+            await (await next).UnlockAsync();
+        }
+    }
+
+    [Fact]
     public async Task An_exclusive_lock_keeps_counters_exact_across_members_and_its_tokens_grow()
     {
         const int Rounds = 60;

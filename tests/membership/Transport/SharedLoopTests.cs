@@ -107,6 +107,29 @@ public sealed class SharedLoopTests : IDisposable
         Assert.Equal(texts, _receiver.Texts);
     }
 
+    // Nothing follows a burst, so what stayed in the buffer of TLS would never be read.
+    [Theory]
+    [InlineData(1024)]
+    [InlineData(16_384)]
+    [InlineData(16_385)]
+    [InlineData(65_536)]
+    public async Task A_burst_that_ends_at_the_edge_of_a_record_or_buffer_is_read_to_its_end(int frameBytes)
+    {
+        await using LinkListener listener = LinkListener.Start(Listening, Ends.AnyPort, _receiver);
+        await using OutboundLink link = LinkTo(listener, 3);
+        ReadOnlyMemory<byte> body = Ends.Frame(new string('x', frameBytes - FrameConnection.HeaderBytes));
+        int sent = 0;
+        foreach (int burst in (int[])[1, 2, 4, 5, 16, 17, 64, 65])
+        {
+            for (int i = 0; i < burst; i++, sent++)
+            {
+                Assert.True(link.TrySend(body));
+            }
+
+            await Eventually.Holds(() => _receiver.Frames.Count == sent, $"a burst of {burst} frames");
+        }
+    }
+
     private static async Task<NetworkStream> GreetAsync(LinkListener listener)
     {
         Socket socket = LinkSocket.For(listener.EndPoint);
