@@ -15,13 +15,12 @@ internal static class Rejoining
     public const string Reason =
         "the cluster was recovered with --all-stopped. At its next start, clusterd sets its old log aside and joins again";
 
-    /// <summary>False for the one or two initial members of a cluster that has grown: they could bootstrap another.</summary>
+    /// <summary>False for the initial members of a cluster that has grown: once all are empty, they bootstrap another.</summary>
     public static bool IsSafe(string directory, NodeId self)
     {
         List<NodeId> founders = [.. FoundersFile.Read(directory).Select(node => node.Id)];
-        return founders.Count > 2
-            || !founders.Contains(self)
-            || (founders.Count == 2 && PeersFile.Read(PeersFile.Of(directory), out _).All(node => founders.Contains(node.Id)));
+        return !founders.Contains(self)
+            || (founders.Count > 1 && PeersFile.Read(PeersFile.Of(directory), out _).All(node => founders.Contains(node.Id)));
     }
 
     /// <summary>It takes one rename, so it can be repeated after a crash.</summary>

@@ -68,6 +68,17 @@ public sealed class SurvivorFolderTests : IDisposable
     }
 
     [Fact]
+    public void The_initial_members_of_a_grown_cluster_do_not_empty_their_logs_by_themselves()
+    {
+        string folder = _cluster.Folder(1);
+
+        PeersFile.Write(PeersFile.Of(folder), [new NodePeer(new NodeId(4), "n4", "127.0.0.1", 4)]);
+
+        Assert.False(Rejoining.IsSafe(folder, new NodeId(1)));
+        Assert.True(Rejoining.IsSafe(folder, new NodeId(4)));
+    }
+
+    [Fact]
     public void The_only_initial_member_does_not_empty_its_log_by_itself()
     {
         string folder = _cluster.Folder(1);

@@ -121,7 +121,7 @@ public static class FreshFolder
     {
         string options = string.Join('\n', cluster, Numbers(founders), Numbers(stopped), who);
         byte[] hash = SHA256.HashData([.. backup.Digest.Span, .. Encoding.UTF8.GetBytes(options)]);
-        return BinaryPrimitives.ReadUInt64LittleEndian(hash) & ((1UL << Founding.IndexBits) - 1);
+        return Founding.Of(0, BinaryPrimitives.ReadUInt64LittleEndian(hash)).WithInvitation(false).Value;
     }
 
     private static string Numbers(SavedNode[] nodes) => string.Join(',', nodes.Select(node => node.Id.ToString(CultureInfo.InvariantCulture)));
