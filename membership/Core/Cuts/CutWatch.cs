@@ -20,6 +20,9 @@ internal sealed class CutWatch(
     // The members of a large lock space do not test all links, and need this long to find the extent of a cut.
     private static readonly TimeSpan s_survey = TimeSpan.FromSeconds(3.5);
 
+    // Four rounds of probes, which begin when both ends have reported, and a commit.
+    private static readonly TimeSpan s_witnessing = TimeSpan.FromSeconds(6);
+
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
     private SortedDictionary<(uint One, uint Other, bool IsKernel), Age> _ages = [];
@@ -27,6 +30,7 @@ internal sealed class CutWatch(
     private LogIndex _countedAt;
     private PenaltyTurn? _turn;
     private uint[] _losers = [];
+    private MonotonicTime? _cutSince;
     private bool _isSurveyed;
     private bool _isCounting;
 
@@ -52,6 +56,7 @@ internal sealed class CutWatch(
             Flaps.Look(now);
         }
 
+        _cutSince = _ages.Count > 0 && state.CutLinks.Count > 0 ? _cutSince ?? now : null;
         List<CutLink> due = _ages.Count == 0 ? [] : state.CutLinks.FindAll(IsDue);
         uint[] losers = [.. due.Select(link => link.Loser.Node.Value).Distinct().Order()];
         if (!losers.SequenceEqual(_losers))
@@ -109,7 +114,16 @@ internal sealed class CutWatch(
         _ages = ages;
     }
 
-    private bool IsDue(CutLink link) => IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer)));
+    private bool IsDue(CutLink link) =>
+        IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer))) && !AwaitsWitness(link);
+
+    /// <summary>Without a third member, only a <see cref="CutWitness"/> can tell which end is broken.</summary>
+    private bool AwaitsWitness(CutLink link) =>
+        state.FeatureLevel >= FeatureLevels.TestedPaths
+        && _lookedAt < _cutSince + s_witnessing
+        && link.Group.Members.Count == 2
+        && state.Voters.Any(voter => voter != link.Loser.Node && voter != link.Peer.Node)
+        && !state.Cuts.Any(cut => cut.Loser == link.Loser.Node.Value);
 
     private bool IsOver(Age age)
     {
