@@ -227,11 +227,12 @@ internal sealed class Assembly(
 
     /// <summary>
     /// One of whom it is not known that it is stopped. Who left or is fenced may stay away; who was added and never came was never missed; and of one in
-    /// maintenance that is down an operator knows.
+    /// maintenance that is down, or has left the vote to its peer, an operator knows.
     /// </summary>
-    private static bool IsExpected(NodeRecord node) => !node.IsLost && node.State switch
+    private bool IsExpected(NodeRecord node) => !node.IsLost && node.State switch
     {
-        NodeLifeState.Up => true,
+        NodeLifeState.Up => !(node.IsSpared && settings.Values.Quorum.TwoNode && state.FeatureLevel >= FeatureLevels.Intent
+            && !state.Configuration.IsVoter(node.Id)),
         NodeLifeState.Down => !node.IsMaintained,
         NodeLifeState.Absent => node.IsFounder,
         _ => false,

@@ -22,6 +22,7 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
 
     // What is proposed bears the time of its daemon's last tick.
     private readonly long _tickMs = (long)Math.Ceiling(1.06 * world.Plan.Timing.HeartbeatInterval.TotalMilliseconds / world.Plan.Fleet.TicksPerHeartbeat);
+    private uint[] _learners = [];
     private bool _isAssembled;
 
     public override string Rule => "wait-for-all";
@@ -89,6 +90,9 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
                 uint node = clusterEvent.NodeChanged.Node;
                 _nodes[node] = _nodes[node] with { Maintained = clusterEvent.NodeChanged.Maintenance };
                 break;
+            case ClusterEvent.KindOneofCase.VotersChanged:
+                _learners = [.. clusterEvent.VotersChanged.Learners];
+                break;
             case ClusterEvent.KindOneofCase.ClusterAssembled:
                 Check(clusterEvent.ClusterAssembled, clusterEvent.AtUnixMs);
                 break;
@@ -111,7 +115,7 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
 
     /// <summary>
     /// The first node that was not there at a time since the newest beginning before it. One whose daemon was started is there, although it may not be able to join before its
-    /// former life is fenced; of one that is down in maintenance an operator knows.
+    /// former life is fenced; of one in maintenance that is down, or has left the vote to its peer, an operator knows.
     /// </summary>
     private string? Missing(long atMs)
     {
@@ -120,7 +124,8 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
         {
             bool isMissing = state switch
             {
-                NodeLifeState.Up => begunAtMs < beginning,
+                NodeLifeState.Up => begunAtMs < beginning
+                    && !(maintained && World.Plan.Quorum.TwoNode && _learners.Contains(node)),
                 NodeLifeState.Down => !maintained,
                 NodeLifeState.Absent => true,
                 _ => false,
