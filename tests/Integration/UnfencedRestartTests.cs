@@ -89,7 +89,6 @@ public sealed class UnfencedRestartTests : IAsyncDisposable
         if (isSilent)
         {
             await RunningCluster.CtlAsync(n3, "maintenance", n3.Name);
-            await Task.Delay(TimeSpan.FromSeconds(2)); // Nothing shows that the first summary is published.
         }
 
         string[] own = Names("own", 8);

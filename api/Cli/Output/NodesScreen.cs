@@ -86,7 +86,7 @@ internal static class NodesScreen
         {
             HealthScreen.LastKnown(node),
             node.Leader ? "leader" : null,
-            node.Maintenance ? "maintenance" : null,
+            node.MaintenancePending == true ? "maintenance pending" : node.Maintenance ? "maintenance" : null,
             node.Draining ? "draining" : null,
             node.LeftOff ? $"left off after a {(node.RebootLoop ? "reboot loop" : "recovery")}" : node.RebootLoop ? "in a reboot loop" : null,
             node.NearMisses is { } misses ? $"near misses: {misses.Count}" : null,

@@ -67,6 +67,9 @@ public sealed record NodeDocument
     /// <summary>Whether it is in maintenance: the cluster does not power it off automatically.</summary>
     public bool Maintenance { get; init; }
 
+    /// <summary>True while the node prepares for its maintenance. If it fails meanwhile, it is still fenced.</summary>
+    public bool? MaintenancePending { get; init; }
+
     /// <summary>Whether it is being drained: lock managers on it are asked to leave their groups, and none may join.</summary>
     public bool Draining { get; init; }
 

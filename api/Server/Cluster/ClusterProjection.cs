@@ -151,6 +151,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Founder = record.IsFounder,
         Addresses = [.. record.Addresses],
         Maintenance = record.IsMaintained,
+        MaintenancePending = record is { IsMaintenancePending: true, State: NodeLifeState.Up } ? true : null,
         Draining = record.IsDraining,
         Stranded = record is { IsStranded: true, State: NodeLifeState.Down } ? true : null,
         Labels = record.Labels.ToDictionary(),

@@ -38,7 +38,7 @@ internal sealed class Detector(
     /// <summary>At the last look: whether this node leads and has just heard everybody who is up.</summary>
     public bool IsAllHeard { get; private set; }
 
-    bool IDuty.IsIdle => !state.Nodes.Any(static node => node.IsSuspect && !node.IsMaintained);
+    bool IDuty.IsIdle => !state.Nodes.Any(static node => node.IsSuspect && !node.IsSpared);
 
     void IDuty.TenureBegan() => contacts.Reset();
 

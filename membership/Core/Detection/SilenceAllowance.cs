@@ -20,7 +20,7 @@ public readonly record struct SilenceAllowance(AllowanceKind Kind, TimeSpan? Len
         }
 
         // An arbiter holds nothing that a longer wait would save.
-        if (tolerance > TimeSpan.Zero && node is { IsMaintained: true, IsArbiter: false, Successor: null })
+        if (tolerance > TimeSpan.Zero && node is { IsSpared: true, IsArbiter: false, Successor: null })
         {
             return new(AllowanceKind.Maintenance, null);
         }

@@ -28,6 +28,9 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
         return isNews;
     }
 
+    public bool HasReported(MemberId member, MonotonicTime after) =>
+        _members.Exists(known => known.Report.Member == member && known.At > after);
+
     /// <summary>This process was stalled, and could not read reports. A member that was hung before stays so.</summary>
     void IDuty.Paused(TimeSpan gap, MonotonicTime now)
     {

@@ -41,6 +41,11 @@ public sealed partial class ClusterNode
         Drain(now);
         _reads.Finish(State.AppliedIndex, Effects.Reads);
         NoticePeers();
+        if (_standoff.KeepsSilent(now))
+        {
+            Effects.Messages.Clear();
+            Effects.RaftMessages.Clear();
+        }
     }
 
     /// <summary>A node that hears a leader but gets no lease from it (it is to be fenced) is not without quorum.</summary>

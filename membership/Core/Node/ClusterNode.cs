@@ -173,6 +173,8 @@ public sealed partial class ClusterNode
             new Unfencer(State, _dutyLog, _grantor, planner),
             new StabilityWatch(State, _dutyLog, _grantor),
             new DeferralWatch(State, _dutyLog, _grantor),
+            new HungDiskWatch(State, penalties, _grantor),
+            new MaintenanceSteward(State, _members),
             new EmptyGroupWatch(State, _dutyLog, _grantor),
             new BurstWatch(State, _dutyLog, _grantor),
             new SetAsideWatch(State, _settings, _dutyLog, _grantor),

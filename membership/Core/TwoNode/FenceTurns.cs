@@ -111,6 +111,12 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
         }
 
         TimeSpan turn = !isFirst ? Delay : yields ? 2 * Delay : TimeSpan.Zero;
+        if (yields && settings.Timing.LeaseBound > Delay / 2)
+        {
+            // The peer of a deaf node begins to count a lease later, when that node falls silent.
+            turn += RoundUp(settings.Timing.LeaseBound);
+        }
+
         TimeSpan last = _doubt is { } doubt ? RoundUp(doubt.Longest + (2 * Delay)) : _applied + (2 * Delay);
         AllowanceKind allowance = SilenceAllowance.Of(peer, state, settings.Timing.Tolerance).Kind;
         bool isWanted = allowance == AllowanceKind.Fence;

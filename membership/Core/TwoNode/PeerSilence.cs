@@ -79,7 +79,7 @@ internal sealed class PeerSilence(NodeId self, SettingsInForce settings, Cluster
             NearMiss miss = new()
             {
                 SilentMs = silentMs,
-                AllowedMs = node.IsMaintained ? 0 : Math.Max((long)settings.Timing.Tolerance.TotalMilliseconds, silentMs),
+                AllowedMs = node.IsSpared ? 0 : Math.Max((long)settings.Timing.Tolerance.TotalMilliseconds, silentMs),
                 Cause = node.Resumptions != survived.Resumptions ? SilenceCause.Crash : survived.Cause,
             };
             NodeReturn back = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value, NearMiss = miss };

@@ -15,10 +15,20 @@ internal sealed partial class TwoNodeStandoff
             return null;
         }
 
-        bool isSpared = peer.IsMaintained || GivesWay(peer) || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
+        bool isSpared = peer.IsSpared || GivesWay(peer) || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
         TimeSpan? allowed = !isSpared && MayAct(peer.Id, ownLife) ? Patience(peer) - silence.Since : null;
         return new SilentPeer(peer.Id, now - silence.Since, allowed);
     }
+
+    /// <summary>
+    /// Whether this node sends nothing until it hears its peer again. If it is only deaf, its messages would keep the peer, which
+    /// is to go first, from ever taking its turn (L7).
+    /// </summary>
+    public bool KeepsSilent(MonotonicTime now) =>
+        !_partner.IsNone
+        && Missed(now) is { Intent: NodeIntent.Serve } peer
+        && state.FindNode(options.Self) is { } own
+        && (own.IsMaintenancePending || FenceTurns.Yields(own, peer, state));
 
     /// <summary>A peer that has stopped takes no turn, and never fences from boot, so then there is no race to decide.</summary>
     private MonotonicTime Patience(NodeRecord peer) => inquiry.PeerSign is not null

@@ -82,7 +82,7 @@ internal sealed partial class TwoNodeStandoff(
             _ when Opponent(now) is { } peer => Waiting(peer, now),
             _ when Other() is { IsNone: false } other && !HasSay(other) && !HasQuorum(now) =>
                 $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: it has a majority of the votes by itself, so nothing is committed without it",
-            _ when Missed(now) is { IsMaintained: true } peer =>
+            _ when Missed(now) is { IsSpared: true } peer =>
                 $"{peer.Name} to come back: it is in maintenance; bring it back, or make sure that it is off and confirm that",
             _ => "",
         };
@@ -233,7 +233,7 @@ internal sealed partial class TwoNodeStandoff(
 
         bool isSilent = now > Over(other) && HasSay(other);
         bool isInQuestion = state.FindNode(other) is { State: NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced } node
-            && (!node.IsMaintained || _word is not null
+            && (!node.IsSpared || _word is not null
                 || state.OpenOperation(other, node.Incarnation) is { IsAskedFor: true } or { Running.Action: AttemptAction.SwitchOff });
         return isSilent && isInQuestion ? state.FindNode(other) : null;
     }
@@ -252,7 +252,7 @@ internal sealed partial class TwoNodeStandoff(
 
     private bool MayAct(NodeId peer, Incarnation ownLife)
     {
-        bool mayAct = HasMet(peer) && (IsAtWorkOn(peer, ownLife) || (ownLife != Incarnation.None && state.IsAssembled(ownLife)));
+        bool mayAct = HasMet(peer) && (IsAtWorkOn(peer, ownLife) || (ownLife != Incarnation.None && IsAssembled(peer, ownLife)));
         if (Mutants.IsOn(options.Mutations, MembershipMutations.FenceFromBoot))
         {
             mayAct = true;
@@ -260,6 +260,12 @@ internal sealed partial class TwoNodeStandoff(
 
         return mayAct;
     }
+
+    /// <summary>A resumed incarnation is listed again only a moment later. Until then its peer's entry counts (L7).</summary>
+    private bool IsAssembled(NodeId peer, Incarnation ownLife) =>
+        state.IsAssembled(ownLife)
+        || (state.FindNode(options.Self) is { Resumptions: > 0 }
+            && state.FindNode(peer) is { State: NodeLifeState.Up } other && state.IsAssembled(other.Incarnation));
 
     /// <summary>
     /// Neither node may be able to join before the other is fenced: then an attempt on the peer that both have committed says which of them is to go on, though this one is no member, or

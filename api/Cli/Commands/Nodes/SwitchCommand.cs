@@ -30,7 +30,8 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         on: "{0} is in maintenance: it is not fenced automatically. If it falls silent, its locks stay blocked until it is back or proven stopped.",
         off: "{0} is no longer in maintenance.",
         null,
-        null);
+        null,
+        new("--force") { Description = "Do not wait for the node to prepare. Its silence may then block the other nodes." });
 
     public Command Leave()
     {
@@ -62,7 +63,9 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         return command;
     }
 
-    private Command Build(string verb, string description, string on, string off, Option<bool>? wait, DurationOption? timeout)
+    private Command Build(
+        string verb, string description, string on, string off, Option<bool>? wait, DurationOption? timeout,
+        Option<bool>? force = null)
     {
         Argument<string> name = NodeOptions.Name();
         Option<bool> end = new("--end") { Description = "End it: return the node to normal operation." };
@@ -74,12 +77,23 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
             command.Add(timeout);
         }
 
+        if (force is not null)
+        {
+            command.Add(force);
+        }
+
         command.SetAction(async (result, cancellation) =>
         {
             string node = result.GetRequiredValue(name);
             bool begins = !result.GetValue(end);
             using ApiClient api = common.Connect(result, console);
-            (_, string text) = await PostAsync(api, node, verb, CommonOptions.Who(result, who, console), begins, cancellation).ConfigureAwait(false);
+            NodeSwitchRequest body = new()
+            {
+                Who = CommonOptions.Who(result, who, console),
+                On = begins,
+                Force = force is not null && result.GetValue(force) ? true : null,
+            };
+            (_, string text) = await PostAsync(api, node, verb, body, cancellation).ConfigureAwait(false);
             if (begins && wait is not null && result.GetValue(wait))
             {
                 await EmptyAsync(api, node, timeout!.Read(result), cancellation).ConfigureAwait(false);
@@ -146,9 +160,9 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     }
 
     private static Task<(NodeDocument Document, string Text)> PostAsync(
-        ApiClient api, string node, string verb, string who, bool on, CancellationToken cancellation) => api.PostAsync(
+        ApiClient api, string node, string verb, NodeSwitchRequest body, CancellationToken cancellation) => api.PostAsync(
         $"/v1/nodes/{Uri.EscapeDataString(node)}/{verb}",
-        new NodeSwitchRequest { Who = who, On = on },
+        body,
         ApiJson.Default.NodeSwitchRequest,
         ApiJson.Default.NodeDocument,
         null,

@@ -9,6 +9,8 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
 {
     public void MarkUp(NodeRecord node, NodeJoin join, uint understands)
     {
+        node.IsMaintenancePending = false;
+
         // A graceful leave ends a drain; a node that was only switched off while it was drained stays drained.
         bool wasDraining = node.IsDraining;
         node.IsDraining &= node.State != NodeLifeState.Left && !node.IsShuttingDown;
@@ -83,6 +85,12 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
     public void MarkDown(NodeRecord node, string reason, long silentMs)
     {
         Invariant.Check(node.State == NodeLifeState.Up, "only a node that is up goes down");
+        if (node.IsMaintenancePending)
+        {
+            (node.IsMaintained, node.IsMaintenancePending) = (false, false);
+            nodes.EmitChanged(node, FenceOperation.ByCluster);
+        }
+
         node.State = NodeLifeState.Down;
         node.ClearSuspicion();
         node.Successor = null;

@@ -185,6 +185,11 @@ internal sealed class NodeListChanges(
         }
 
         bool wasMaintained = node.IsMaintained;
+        if (change.HasMaintenance)
+        {
+            node.IsMaintenancePending = change is { Maintenance: true, AwaitsNode: true } && !node.IsSpared && MustPrepare(node);
+        }
+
         nodes.Configure(node, change);
         if (wasMaintained && !node.IsMaintained && groups.IsToBeProven(node)
             && ledger.OpenOperation(node.Id, node.Incarnation) is null)
@@ -197,6 +202,12 @@ internal sealed class NodeListChanges(
 
         return context.Accepted();
     }
+
+    private bool MustPrepare(NodeRecord node) =>
+        context.FeatureLevel >= FeatureLevels.Intent
+        && node is { State: NodeLifeState.Up, IsArbiter: false }
+        && ((settings.Values.Quorum.TwoNode && !voters.Configuration.PartnerOf(node.Id).IsNone)
+            || groups.All.Any(group => SummaryRules.IsNeededOf(node, group)));
 
     private string? FaultOf(NodeAdd add)
     {

@@ -36,6 +36,12 @@ public sealed class NodeRecord
     /// <summary>It is not switched off by the cluster's own decision; what it holds still waits for proof when it is down.</summary>
     public bool IsMaintained { get => (Intent & NodeIntent.Maintain) != 0; internal set => Intend(NodeIntent.Maintain, value); }
 
+    /// <summary>The node still prepares for its maintenance. If it fails meanwhile, that ends, and it is fenced (L7).</summary>
+    public bool IsMaintenancePending { get; internal set; }
+
+    /// <summary>Its maintenance is in effect, so its silence is waited for.</summary>
+    internal bool IsSpared => IsMaintained && !IsMaintenancePending;
+
     /// <summary>Lock managers on it are asked to leave their groups, and none may join. Ends when it has left and joins again.</summary>
     public bool IsDraining { get => (Intent & NodeIntent.Drain) != 0; internal set => Intend(NodeIntent.Drain, value); }
 

@@ -30,6 +30,7 @@ internal static class SavedForms
         Votes = node.Votes == 1 ? 0 : (uint)node.Votes,
         IsArbiter = node.IsArbiter,
         Maintenance = node.IsMaintained,
+            MaintenancePending = node.IsMaintenancePending,
         Draining = node.IsDraining,
         Labels = { Labels(node) },
         IsFounder = node.IsFounder,
@@ -83,6 +84,7 @@ internal static class SavedForms
         node.Votes = Math.Max((int)saved.Votes, 1);
         node.IsArbiter = saved.IsArbiter;
         node.IsMaintained = saved.Maintenance;
+        node.IsMaintenancePending = saved.MaintenancePending;
         node.IsDraining = saved.Draining;
         node.IsFounder = saved.IsFounder;
         node.Identities = [.. saved.Identities];

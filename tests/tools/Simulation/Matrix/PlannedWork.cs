@@ -130,13 +130,10 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
             && Claim(worked, worked.Units is not { Supervisor.RunsService: true }, "the drained node runs the service");
     }
 
-    // The first moments of a maintenance belong to the phase Start.
-    private bool Maintain()
-    {
-        bool isAccepted = Configure(new() { Maintenance = true });
-        terminal.Wait(3);
-        return isAccepted;
-    }
+    private bool Maintain() =>
+        Configure(new() { Maintenance = true, AwaitsNode = true })
+        && terminal.Until(() => terminal.State.FindNode(worked.Id) is { IsMaintenancePending: false }, seconds: 4)
+        && terminal.State.FindNode(worked.Id) is { IsMaintained: true };
 
     private bool Resume()
     {

@@ -1,0 +1,62 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// Confirms this node's pending maintenance once its silence would block only its own locks (L7): its lock summaries are
+/// committed and, as one of two nodes, it has given up its vote.
+/// </summary>
+internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members) : IDuty
+{
+    // A member that still runs after this time, and has sent no summary, publishes none.
+    private static readonly TimeSpan s_publishing = TimeSpan.FromSeconds(1);
+
+    // The summary of a member that has ended is committed after 3 s, if it has left one.
+    private static readonly TimeSpan s_finalSummary = TimeSpan.FromSeconds(4);
+
+    private MonotonicTime? _since;
+    private MonotonicTime? _departedAt;
+    private ulong _request;
+
+    bool IDuty.IsIdle => _since is null;
+
+    void IDuty.Paused(TimeSpan gap, MonotonicTime now) => (_since, _departedAt) = (null, null);
+
+    void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now) =>
+        _request = request == _request ? 0 : _request;
+
+    public void Tick(IDutyHost host, MonotonicTime now)
+    {
+        if (host.Member is not { IsMaintenancePending: true } own || !host.IsQuorate(now))
+        {
+            (_since, _departedAt) = (null, null);
+            return;
+        }
+
+        if (AreGroupsReady(own, _since ??= now, now) && _request == 0 && !host.HasRequests && !OwesVote(own))
+        {
+            NodeConfigure confirmed =
+                new() { Node = own.Id.Value, Who = FenceOperation.ByCluster, Maintenance = true, BasedOn = own.Version };
+            _request = host.Submit(new Command { NodeConfigure = confirmed });
+        }
+    }
+
+    private bool AreGroupsReady(NodeRecord own, MonotonicTime since, MonotonicTime now)
+    {
+        GroupRecord[] groups = [.. state.Groups.Where(group => SummaryRules.IsNeededOf(own, group))];
+        bool hasDeparted = groups.SelectMany(group => group.Departed)
+            .Any(gone => gone.Member.Node == own.Id && gone is { Clean: false, Summary.Length: 0 });
+        _departedAt = hasDeparted ? _departedAt ?? now : null;
+        return !(now < _departedAt + s_finalSummary)
+            && groups.SelectMany(group => group.Members).All(each =>
+                each.Member.Node != own.Id || each.Summary.Length > 0 || each.Health is null
+                || members.HasReported(each.Member.Id, since + s_publishing));
+    }
+
+    private bool OwesVote(NodeRecord own) =>
+        state.Settings.Values.Quorum.TwoNode
+        && (state.Configuration.IsJoint
+            || state.FindNode(state.Configuration.PartnerOf(own.Id))
+                is { Intent: NodeIntent.Serve, State: NodeLifeState.Up, IsArbiter: false });
+}
