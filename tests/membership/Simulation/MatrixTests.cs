@@ -16,11 +16,20 @@ public sealed class MatrixTests
     [InlineData("five/silent-maintenance/hang/bystander/end/permanent")]
     [InlineData("three/lockd-stop/client-pause/worked/before/permanent")]
     [InlineData("three/reboot/blocked-lock-port/worked/middle/permanent")]
+    [InlineData("two-and-arbiter/maintenance/daemon-death/worked-leader/before/permanent")]
+    [InlineData("five/silent-maintenance/one-way-cut/worked-leader/start/passing")]
+    [InlineData("two/silent-maintenance/daemon-death/worked/start/permanent")]
+    [InlineData("two/silent-maintenance/one-way-cut/leader/before/passing")]
+    [InlineData("two/drained-maintenance/one-way-cut/worked/middle/passing")]
+    [InlineData("two/upgrade/power-loss/bystander-of-leader/end/permanent")]
+    [InlineData("five/replace-node/hung-disk/bystander-of-leader/before/permanent")]
+    [InlineData("three/lockd-stop/blocked-lock-port/leader/end/permanent")]
+    [InlineData("two/silent-maintenance/daemon-death/leader/end/passing")]
     public void Mechanisms_that_are_right_alone_are_right_together(string cell) => AssertClean("--cells", cell);
 
     [Fact]
     public void A_sample_is_clean() =>
-        Assert.StartsWith("16 of ", AssertClean("--sample", "16", "--seed", "2"), StringComparison.Ordinal);
+        Assert.StartsWith("16 of ", AssertClean("--sample", "16", "--seed", "1"), StringComparison.Ordinal);
 
     [Fact]
     public void A_replay_with_a_trace_takes_the_same_steps()

@@ -67,6 +67,16 @@ public sealed class OracleTests
         AssertExcused(Excuse.TwoNodeRace, winner with { Fault = FaultKind.BlockedLockPort }, s_blocked);
         AssertBreach(Breach.WrongPowerOff, winner with { IsDrained = true }, loser);
         AssertBreach(Breach.WrongPowerOff, winner, loser, s_idle);
+        AssertExcused(Excuse.TwoNodeRace, winner with { IsDrained = true }, loser with { WasPoweredOffBeforeWork = true });
+    }
+
+    [Fact]
+    public void The_sound_end_of_a_lock_link_may_give_way_only_without_a_witness()
+    {
+        MachineObservation broken = s_busy with { Fault = FaultKind.BlockedLockPort, FaultLasts = true };
+
+        AssertExcused(Excuse.TwoNodeRace, broken, s_blocked, new("stopped") { IsStopped = true });
+        AssertBreach(Breach.LocksBlocked, broken, s_blocked, s_blocked with { IsArbiter = true });
     }
 
     [Fact]

@@ -28,7 +28,7 @@ internal sealed record Arguments
           --check-determinism    which seeds are run twice and must give the same trace hash (default sample: one in ten)
           --trace                print the whole readable trace of each seed
           --matrix               run each planned work with each fault; the seed decides the schedules and the sample
-          --cells PATTERN        only these cells: shape/work/fault/target/phase/duration, as in 'two,three/*/cut'
+          --cells PATTERN        only these cells: shape/work/fault/target/phase/duration, as in 'two,three/*/cut'; repeatable
           --sample N             only so many of the cells
           --list-mutants         print the mutants
           --help                 print this
@@ -109,7 +109,7 @@ internal sealed record Arguments
                 "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
                 "--matrix" => parsed with { Matrix = true },
-                "--cells" => parsed with { Cells = FindCells(Value()) },
+                "--cells" => parsed with { Cells = [.. (parsed.Cells ?? []).Union(FindCells(Value()))] },
                 "--sample" => parsed with { Sample = (int)Number(name, Value(), 1, 1_000_000) },
                 "--trace" => parsed with { Trace = true },
                 "--list-mutants" => parsed with { ListMutants = true },

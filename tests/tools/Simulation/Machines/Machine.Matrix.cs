@@ -27,4 +27,7 @@ internal sealed partial class Machine
 
     /// <summary>A fence device has taken its power while it had some.</summary>
     public bool WasSwitchedOff { get; private set; }
+
+    /// <summary>That happened after a drain or a maintenance was committed.</summary>
+    public bool WasSwitchedOffDuringWork { get; private set; }
 }

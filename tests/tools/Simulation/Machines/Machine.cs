@@ -88,6 +88,8 @@ internal sealed partial class Machine : Host
 
         if (bmc.Supply is null || _cut.All(cut => cut))
         {
+            WasSwitchedOffDuringWork |= IsOn && _world.Machines.Any(each =>
+                each.Daemon?.Core.State.Nodes.Any(node => node.IsDraining || node.IsMaintained) == true);
             WasSwitchedOff |= IsOn || _isInFirmware;
             _isInFirmware = false;
             PowerOff(why, isWanted);

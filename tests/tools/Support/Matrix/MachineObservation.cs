@@ -42,6 +42,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>A fence device has powered it off while it ran.</summary>
     public bool WasPoweredOff { get; init; }
 
+    /// <summary>No drain or maintenance had been accepted by then.</summary>
+    public bool WasPoweredOffBeforeWork { get; init; }
+
     /// <summary>A client on it was granted each of a number of unused names.</summary>
     public bool TakesLocks { get; init; }
 

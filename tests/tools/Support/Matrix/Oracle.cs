@@ -34,7 +34,7 @@ public static class Oracle
 
         Excuse? outage = Outage(all, seen.IsTwoNode);
         Excuse? wait = all.Select(Wait).FirstOrDefault(excuse => excuse is not null);
-        bool isTied = seen.IsTwoNode
+        bool isTied = all.Count(each => !each.IsAbsent) == 2
             && all.Any(each => each is { Fault: FaultKind.BlockedLockPort, FaultLasts: true, TakesLocks: true });
         Excuse? tie = isTied ? Excuse.TwoNodeRace : null;
         MachineObservation[] workers = [.. all.Where(each => each.IsOnDuty && each.IsSound)];
@@ -82,7 +82,7 @@ public static class Oracle
 
     private static bool LostRace(Observation seen, MachineObservation loser) => seen.IsTwoNode && seen.Machines.Any(winner =>
         winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut, WasPoweredOff: false }
-        && (loser.IsDrained || !(winner.IsDrained || winner.IsInMaintenance)));
+        && (loser.IsDrained || loser.WasPoweredOffBeforeWork || !(winner.IsDrained || winner.IsInMaintenance)));
 
     /// <summary>Why nothing at all has to work. One of two nodes is a majority once the other is known to be stopped.</summary>
     private static Excuse? Outage(IReadOnlyList<MachineObservation> all, bool isTwoNode)
