@@ -17,6 +17,7 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
 
     private MonotonicTime? _since;
     private MonotonicTime? _departedAt;
+    private ulong _newest;
     private ulong _request;
 
     bool IDuty.IsIdle => _since is null;
@@ -34,7 +35,7 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
             return;
         }
 
-        if (AreGroupsReady(own, _since ??= now, now) && _request == 0 && !host.HasRequests && !OwesVote(own))
+        if (AreGroupsReady(own, now) && _request == 0 && !host.HasRequests && !OwesVote(own))
         {
             NodeConfigure confirmed =
                 new() { Node = own.Id.Value, Who = FenceOperation.ByCluster, Maintenance = true, BasedOn = own.Version };
@@ -42,15 +43,19 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
         }
     }
 
-    private bool AreGroupsReady(NodeRecord own, MonotonicTime since, MonotonicTime now)
+    private bool AreGroupsReady(NodeRecord own, MonotonicTime now)
     {
         GroupRecord[] groups = [.. state.Groups.Where(group => SummaryRules.IsNeededOf(own, group))];
         bool hasDeparted = groups.SelectMany(group => group.Departed)
             .Any(gone => gone.Member.Node == own.Id && gone is { Clean: false, Summary.Length: 0 });
         _departedAt = hasDeparted ? _departedAt ?? now : null;
+        GroupMemberRecord[] local = [.. groups.SelectMany(group => group.Members).Where(each => each.Member.Node == own.Id)];
+        ulong newest = local.Select(each => each.Member.Id.Value).DefaultIfEmpty().Max();
+        MonotonicTime since = newest == _newest ? _since ?? now : now;
+        (_since, _newest) = (since, newest);
         return !(now < _departedAt + s_finalSummary)
-            && groups.SelectMany(group => group.Members).All(each =>
-                each.Member.Node != own.Id || each.Summary.Length > 0 || each.Health is null
+            && local.All(each => each.Summary.Length > 0
+                || (each.Health is null && now > since + s_publishing)
                 || members.HasReported(each.Member.Id, since + s_publishing));
     }
 

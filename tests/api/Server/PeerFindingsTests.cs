@@ -25,7 +25,7 @@ public sealed class PeerFindingsTests
     [Theory]
     [InlineData(false, false, "", true)]
     [InlineData(true, false, "", false)]
-    [InlineData(false, true, "", false)]
+    [InlineData(false, true, "", true)]
     [InlineData(false, false, "none", false)]
     public async Task Only_a_node_in_service_misses_its_lockd(bool drains, bool isMaintained, string label, bool isNamed)
     {

@@ -25,6 +25,7 @@ public sealed class MatrixTests
     [InlineData("five/replace-node/hung-disk/bystander-of-leader/before/permanent")]
     [InlineData("three/lockd-stop/blocked-lock-port/leader/end/permanent")]
     [InlineData("two/silent-maintenance/daemon-death/leader/end/passing")]
+    [InlineData("two/maintenance/lockd-death/worked-leader/before/permanent")]
     public void Mechanisms_that_are_right_alone_are_right_together(string cell) => AssertClean("--cells", cell);
 
     [Fact]

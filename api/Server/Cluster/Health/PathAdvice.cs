@@ -85,7 +85,7 @@ internal static class PathAdvice
         && (item.Cause != AttentionCauses.LockdMissing || MissesLockd(node, view));
 
     private static bool MissesLockd(NodeDocument node, ClusterDocument view) =>
-        node is { Maintenance: false, Arbiter: false }
+        !node.Arbiter
         && node.Labels.GetValueOrDefault("lockd") != "none"
         && !view.Groups.Any(group => group.Kind == "lockd" && group.Members.Any(member => member.Node == node.Name));
 

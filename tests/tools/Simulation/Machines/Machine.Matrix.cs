@@ -30,4 +30,6 @@ internal sealed partial class Machine
 
     /// <summary>That happened after a drain or a maintenance was committed.</summary>
     public bool WasSwitchedOffDuringWork { get; private set; }
+
+    public bool WasSwitchedOffAsOneOfTwo { get; private set; }
 }

@@ -90,6 +90,7 @@ internal sealed partial class Machine : Host
         {
             WasSwitchedOffDuringWork |= IsOn && _world.Machines.Any(each =>
                 each.Daemon?.Core.State.Nodes.Any(node => node.IsDraining || node.IsMaintained) == true);
+            WasSwitchedOffAsOneOfTwo |= _world.Plan.Quorum.TwoNode && Daemon?.Core.State.Voters.Count == 2;
             WasSwitchedOff |= IsOn || _isInFirmware;
             _isInFirmware = false;
             PowerOff(why, isWanted);

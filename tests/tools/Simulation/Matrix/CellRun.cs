@@ -163,6 +163,7 @@ internal sealed class CellRun
             HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt,
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,
             WasPoweredOff = machine.WasSwitchedOff,
+            WasPoweredOffAsOneOfTwo = machine.WasSwitchedOffAsOneOfTwo,
             WasPoweredOffBeforeWork = machine.WasSwitchedOff && !machine.WasSwitchedOffDuringWork,
             TakesLocks = _users.Served.Contains(machine),
             IsOwnLockStuck = _users.Stuck.Contains(machine),

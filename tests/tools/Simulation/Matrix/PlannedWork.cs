@@ -32,6 +32,7 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
 
     /// <summary>A drill can't end without quorum.</summary>
     public string? Unanswered => terminal.State.Drills.Running is not null
+        && 2 * world.Members.Count(each => each.IsOn && each.Disk.HangsUntil <= world.Now) > world.Members.Count
         && world.Members.Any(each => each.Daemon is { Paused: false } daemon && each.Clock.Now < daemon.Core.LeaseDeadline)
         ? "the drill"
         : null;
@@ -181,7 +182,10 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
     private bool Boot(Machine machine)
     {
         machine.PowerOn("as planned");
-        return !machine.IsBroken && terminal.Until(() => machine.Daemon is { Core.Incarnation.Value: > 0 });
+
+        // One of two nodes is back only when it has its vote.
+        return !machine.IsBroken && terminal.Until(() => machine.Daemon is { Core: { Incarnation.Value: > 0 } core }
+            && (cell.Shape != Shape.Two || (core.State.Configuration is { IsJoint: false } all && all.IsVoter(machine.Id))));
     }
 
     private bool Restart()

@@ -45,6 +45,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>No drain or maintenance had been accepted by then.</summary>
     public bool WasPoweredOffBeforeWork { get; init; }
 
+    /// <summary>The cluster was in two-node mode then, even if it has grown since.</summary>
+    public bool WasPoweredOffAsOneOfTwo { get; init; }
+
     /// <summary>A client on it was granted each of a number of unused names.</summary>
     public bool TakesLocks { get; init; }
 

@@ -80,9 +80,10 @@ public static class Oracle
     private static bool MayLosePower(MachineObservation machine) => machine.IsFenceRequested
         || machine.Fault is not (FaultKind.None or FaultKind.Pause or FaultKind.DeadBmc or FaultKind.ClientPause);
 
-    private static bool LostRace(Observation seen, MachineObservation loser) => seen.IsTwoNode && seen.Machines.Any(winner =>
-        winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut, WasPoweredOff: false }
-        && (loser.IsDrained || loser.WasPoweredOffBeforeWork || !(winner.IsDrained || winner.IsInMaintenance)));
+    private static bool LostRace(Observation seen, MachineObservation loser) =>
+        (seen.IsTwoNode || loser.WasPoweredOffAsOneOfTwo) && seen.Machines.Any(winner =>
+            winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut, WasPoweredOff: false }
+            && (loser.IsDrained || loser.WasPoweredOffBeforeWork || !(winner.IsDrained || winner.IsInMaintenance)));
 
     /// <summary>Why nothing at all has to work. One of two nodes is a majority once the other is known to be stopped.</summary>
     private static Excuse? Outage(IReadOnlyList<MachineObservation> all, bool isTwoNode)
