@@ -233,5 +233,6 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
     {
         route.Master = master;
         route.Since = generation;
+        route.IsValid = true; // Else a recovery that found the route without a master would claim this lock a second time.
     }
 }

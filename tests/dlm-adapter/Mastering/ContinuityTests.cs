@@ -171,6 +171,33 @@ public sealed class ContinuityTests
         Assert.True(_space.IsGranted(Ask(1, name, LockMode.EX)));
     }
 
+    [Fact]
+    public void An_early_grant_after_a_denial_is_not_claimed_again()
+    {
+        Begin(1, 2);
+        string name = _space.NameFor(1);
+        HoldMany(2);
+        _space.Unlock(Ask(1, name, LockMode.NL));
+        _space.Unlock(Ask(2, name, LockMode.NL));
+        _space.DeliverAll();
+        _space.Now += 2 * _space.Options.IdleResource;
+        _space.Do(1, core => core.Tick(_space.Now));
+        LockId denied = _space.Request(2, name, LockMode.NL);
+        _space.DeliverAll((from, _) => from == 2);
+        Assert.Contains(_space.Sent, sent => sent.Body is LockMessageBody.NotMaster);
+
+        _space.Request(1, name, LockMode.NL);
+        LockId early = _space.Request(2, name, LockMode.EX);
+        _space.StartAll(2);
+        _space.DeliverAll();
+        Assert.True(_space.IsGranted(early) && _space[2].HasBacklog);
+
+        Settle();
+        Assert.DoesNotContain(_space.Sent, sent => sent.Body is LockMessageBody.Holding);
+        Assert.True(_space.IsGranted(denied));
+        Assert.False(_space.IsGranted(Ask(1, name, LockMode.EX)));
+    }
+
     private static void Catch(RecoveryMutations mutant, Action<ContinuityTests> story) =>
         Assert.True(Record.Exception(() => story(new() { _mutant = mutant })) is not null, $"{mutant} was not caught");
 
