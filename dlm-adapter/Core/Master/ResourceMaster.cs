@@ -40,7 +40,6 @@ internal sealed class ResourceMaster(
     /// <summary>Lookups and moves count only in their own generation, and what departed members asked is void.</summary>
     public void BeginGeneration()
     {
-        _endOfPass = null;
         Withheld.ReturnTo(_deferred);
         for (int left = _deferred.Count; left > 0; left--)
         {
@@ -73,7 +72,10 @@ internal sealed class ResourceMaster(
         }
     }
 
-    public void Tick() => view.Slice.TryFinish(ref _endOfPass);
+    public void Tick() => TryEndPass();
+
+    /// <summary>True once the last recovery's marks are cleared. The next would take a marked queue for an adopted one.</summary>
+    public bool TryEndPass() => view.Slice.TryFinish(ref _endOfPass);
 
     public void Clear()
     {

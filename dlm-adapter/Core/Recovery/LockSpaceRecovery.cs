@@ -339,7 +339,7 @@ internal sealed class LockSpaceRecovery(
 
     private bool TryFinishPart()
     {
-        if (_part is not null && IsRecovering && !view.HasDeclared && view.Slice.TryFinish(ref _part))
+        if (_part is not null && IsRecovering && !view.HasDeclared && master.TryEndPass() && view.Slice.TryFinish(ref _part))
         {
             _phaseSince = view.Now;
             if (_phase == RecoveryPhase.None)

@@ -198,6 +198,36 @@ public sealed class ContinuityTests
         Assert.False(_space.IsGranted(Ask(1, name, LockMode.EX)));
     }
 
+    [Fact]
+    public void Conversions_keep_their_order_when_one_recovery_follows_another_at_once()
+    {
+        Begin(1, 2);
+        Ask(2, "r", LockMode.NL);
+        Ask(1, "r", LockMode.PR);
+        LockId first = Ask(1, "r", LockMode.NL);
+        LockId second = Ask(1, "r", LockMode.NL);
+        for (int each = 0; each < Many; each++)
+        {
+            Ask(2, $"many{each}", LockMode.NL);
+            Ask(1, $"many{each}", LockMode.NL);
+        }
+
+        _space.Kill(2);
+        _space.StartAll(2);
+        while (_space[1] is { State: LockSpaceState.Recovering, HasBacklog: true })
+        {
+            _space.Tick(TimeSpan.Zero);
+        }
+
+        _space.Forget();
+        Assert.Equal(LockCallResult.Accepted, _space.Convert(first, LockMode.EX));
+        Assert.Equal(LockCallResult.Accepted, _space.Convert(second, LockMode.PR, LockFlags.QueCvt));
+        Assert.True(_space[1].HasBacklog);
+        _space.StartAll(3);
+        Settle();
+        Assert.Empty(_space.Completions);
+    }
+
     private static void Catch(RecoveryMutations mutant, Action<ContinuityTests> story) =>
         Assert.True(Record.Exception(() => story(new() { _mutant = mutant })) is not null, $"{mutant} was not caught");
 
