@@ -50,6 +50,7 @@ internal sealed class PausedTrees(
 
         route.IsPaused = false;
         _paused.Remove(route);
+        RedirectReleases(route, master);
         route.Master = master;
         route.Since = view.Generation;
         waits.Redirect(route, master);
@@ -78,6 +79,18 @@ internal sealed class PausedTrees(
 
         _paused.Clear();
         return unsettled;
+    }
+
+    // A member that is still recovering may have kept a release since before the pause.
+    private void RedirectReleases(Route route, MemberId master)
+    {
+        foreach (ulong number in locks.KeptReleases)
+        {
+            if (locks.TryGetValue(number, out LocalLock? local) && local.Route == route && local.SentTo == route.Master)
+            {
+                local.SentTo = master;
+            }
+        }
     }
 
     private void SendKept(LocalLock kept, MemberId master)

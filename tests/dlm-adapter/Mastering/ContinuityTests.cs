@@ -228,6 +228,33 @@ public sealed class ContinuityTests
         Assert.Empty(_space.Completions);
     }
 
+    [Fact]
+    public void A_release_that_waits_for_a_recovery_follows_its_tree()
+    {
+        _space.Options = _space.Options with { Abilities = Abilities.All & ~Abilities.Continuity, Moving = new MovingOptions() };
+        _space.Add(4, 4);
+        Begin(1, 2, 3);
+        string name = _space.NameFor(1);
+        Ask(1, name, LockMode.NL);
+        LockId held = Ask(3, name, LockMode.EX);
+        _space.StartAll(2);
+        _space.Unlock(held);
+
+        // Member 3 gets the first report of member 4, but not the second.
+        _space.DeliverAll((from, to) => from == 4 && to == 3);
+        for (int step = 0; step < 5000 && _space[2].Counters.TreesTaken == 0; step++)
+        {
+            LockId used = _space.Request(2, name, LockMode.NL);
+            _space.Tick(TimeSpan.FromMilliseconds(10));
+            _space.DeliverAll((from, to) => from != 4 || to != 3);
+            _space.Unlock(used);
+        }
+
+        Assert.True(_space[2].Counters.TreesTaken == 1 && _space[3].State == LockSpaceState.Recovering);
+        Settle();
+        Assert.True(_space.IsGranted(Ask(2, name, LockMode.EX)));
+    }
+
     private static void Catch(RecoveryMutations mutant, Action<ContinuityTests> story) =>
         Assert.True(Record.Exception(() => story(new() { _mutant = mutant })) is not null, $"{mutant} was not caught");
 
