@@ -1,4 +1,3 @@
-using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
