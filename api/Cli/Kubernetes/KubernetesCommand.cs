@@ -96,7 +96,7 @@ internal sealed class KubernetesCommand(CliConsole console)
 
     private Command Depart()
     {
-        var command = new Command("depart", "Tell the cluster why this worker's pod is being stopped.") { _state, _socket };
+        var command = new Command("depart", "Report why this worker's pod is being stopped.") { _state, _socket };
         return InPod(command, isService: false, (result, kubernetes, cancellation) =>
             WorkerOf(result, kubernetes).DepartAsync(result.GetRequiredValue(_socket), cancellation));
     }

@@ -33,7 +33,7 @@ public static class ServicePlan
 
             if (found?.Undecided is not { Count: 0 })
             {
-                steps.Add($"probe {Listed(found?.Undecided ?? NamesOf(service))} on {node}, which can't tell now whether it "
+                steps.Add($"probe {Listed(found?.Undecided ?? NamesOf(service))} on {node}, which can't report now whether it "
                     + "runs there, and stop or adopt a copy");
             }
         }

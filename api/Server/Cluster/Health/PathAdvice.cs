@@ -23,7 +23,7 @@ internal static class PathAdvice
                 self,
                 $"a lock manager on {self} can't join {Advice.Few([.. refused.Select(each => each.Group)])}",
                 first.Objection,
-                $"fix the address of that lock manager, or the firewall or the MTU on the way to {self}; it can then join");
+                $"fix the address of that lock manager, or the firewall or the MTU on the path to {self}; it can then join");
         }
         else if (condition.HasLostLockd)
         {
