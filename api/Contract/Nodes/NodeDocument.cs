@@ -70,6 +70,9 @@ public sealed record NodeDocument
     /// <summary>True while the node prepares for its maintenance. If it fails meanwhile, it is still fenced.</summary>
     public bool? MaintenancePending { get; init; }
 
+    /// <summary>Only in the response to the start of a maintenance that the node has not prepared for: what follows.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>Whether it is being drained: lock managers on it are asked to leave their groups, and none may join.</summary>
     public bool Draining { get; init; }
 

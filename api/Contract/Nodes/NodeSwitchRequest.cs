@@ -11,7 +11,4 @@ public sealed record NodeSwitchRequest
 
     /// <summary>True starts it, false ends it. Default: true.</summary>
     public bool? On { get; init; }
-
-    /// <summary>True starts a maintenance at once, even if the node's silence would block the other nodes.</summary>
-    public bool? Force { get; init; }
 }

@@ -92,6 +92,9 @@ internal interface ICluster : IClusterHistory
     /// <summary>The ways from this node to the others, as they are now.</summary>
     IReadOnlyList<LinkDocument> Links { get; }
 
+    /// <summary>Whether another node's daemon answers within this time. One before 0.9.0 never does.</summary>
+    Task<bool> AnswersAsync(uint node, TimeSpan timeout);
+
     /// <summary>Asks a member of a group something about itself, wherever it runs.</summary>
     /// <exception cref="InspectionException">It has no answer, or gave none in time.</exception>
     Task<string> InspectAsync(uint node, ulong member, string question, CancellationToken cancellation);

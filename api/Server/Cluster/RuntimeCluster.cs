@@ -71,6 +71,21 @@ internal sealed partial class RuntimeCluster(
         LazyInitializer.EnsureInitialized(ref _findings, WatchPeers).RefreshAsync(cancellation),
         Orphans.RefreshAsync(cancellation));
 
+    /// <inheritdoc/>
+    public async Task<bool> AnswersAsync(uint node, TimeSpan timeout)
+    {
+        using var limit = new CancellationTokenSource(timeout);
+        try
+        {
+            await runtime.AskDaemonAsync(new NodeId(node), PeerFindings.Topic, "all", limit.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception error) when (error is InspectionException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The answer to another daemon's <see cref="PeerFindings"/>.</summary>
     public async Task<string> AnswerFindingsAsync(CancellationToken cancellation)
     {

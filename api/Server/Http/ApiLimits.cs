@@ -12,6 +12,9 @@ internal sealed record ApiLimits
     /// <summary>How long a write waits for its commitment.</summary>
     public TimeSpan CommitWait { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>How long a node may take to prepare for its maintenance.</summary>
+    public TimeSpan PrepareWait { get; init; } = TimeSpan.FromSeconds(4);
+
     /// <summary>How long whoever shows a bad token waits for the answer.</summary>
     public TimeSpan RefusalPause { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -85,6 +85,17 @@ public sealed class NodesTests : IDisposable
     }
 
     [Fact]
+    public async Task The_maintenance_of_a_silent_node_succeeds_with_a_warning()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.Nodes[1] = api.Cluster.Nodes[1] with { Suspect = new(DateTime.UtcNow, "tolerance") };
+        var terminal = new Terminal(api.Address.ToString());
+        Assert.Equal(0, await terminal.RunAsync("maintenance", "n2", "--who", "Ada"));
+        Assert.True(api.Cluster.Nodes[1].Maintenance);
+        Assert.Contains("warning: n2 has not confirmed", terminal.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Waiting_for_a_drain_tells_who_is_still_there_and_what_for()
     {
         await using ApiFixture api = await ApiFixture.StartAsync();

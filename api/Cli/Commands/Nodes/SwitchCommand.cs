@@ -30,8 +30,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         on: "{0} is in maintenance: it is not fenced automatically. If it falls silent, its locks stay blocked until it is back or proven stopped.",
         off: "{0} is no longer in maintenance.",
         null,
-        null,
-        new("--force") { Description = "Do not wait for the node to prepare. Its silence may then block the other nodes." });
+        null);
 
     public Command Leave()
     {
@@ -63,9 +62,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         return command;
     }
 
-    private Command Build(
-        string verb, string description, string on, string off, Option<bool>? wait, DurationOption? timeout,
-        Option<bool>? force = null)
+    private Command Build(string verb, string description, string on, string off, Option<bool>? wait, DurationOption? timeout)
     {
         Argument<string> name = NodeOptions.Name();
         Option<bool> end = new("--end") { Description = "End it: return the node to normal operation." };
@@ -77,23 +74,18 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
             command.Add(timeout);
         }
 
-        if (force is not null)
-        {
-            command.Add(force);
-        }
-
         command.SetAction(async (result, cancellation) =>
         {
             string node = result.GetRequiredValue(name);
             bool begins = !result.GetValue(end);
             using ApiClient api = common.Connect(result, console);
-            NodeSwitchRequest body = new()
+            (NodeDocument after, string text) = await PostAsync(
+                api, node, verb, CommonOptions.Who(result, who, console), begins, cancellation).ConfigureAwait(false);
+            if (after.Warning is { } warning)
             {
-                Who = CommonOptions.Who(result, who, console),
-                On = begins,
-                Force = force is not null && result.GetValue(force) ? true : null,
-            };
-            (_, string text) = await PostAsync(api, node, verb, body, cancellation).ConfigureAwait(false);
+                await console.Error.WriteLineAsync(Words.Safe($"warning: {warning}")).ConfigureAwait(false);
+            }
+
             if (begins && wait is not null && result.GetValue(wait))
             {
                 await EmptyAsync(api, node, timeout!.Read(result), cancellation).ConfigureAwait(false);
@@ -160,9 +152,9 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     }
 
     private static Task<(NodeDocument Document, string Text)> PostAsync(
-        ApiClient api, string node, string verb, NodeSwitchRequest body, CancellationToken cancellation) => api.PostAsync(
+        ApiClient api, string node, string verb, string who, bool on, CancellationToken cancellation) => api.PostAsync(
         $"/v1/nodes/{Uri.EscapeDataString(node)}/{verb}",
-        body,
+        new NodeSwitchRequest { Who = who, On = on },
         ApiJson.Default.NodeSwitchRequest,
         ApiJson.Default.NodeDocument,
         null,

@@ -166,29 +166,20 @@ internal static class NodeChangeEndpoints
         NodeSwitchRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.NodeSwitchRequest, WhoExample).ConfigureAwait(false);
         var change = new NodeConfigure { Node = node.Id, Who = RequestBody.Who(body.Who), BasedOn = NodeTag.Asked(request, node.Url) };
         set(change, body.On ?? true);
-        change.AwaitsNode = change.Maintenance && body.Force != true;
-        Ok<NodeDocument> answer = await SubmitAsync(
-            $"{what} {node.Name}", node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);
-        return !change.AwaitsNode || writer.IsDry ? answer : NodeEndpoints.Tagged(
-            await AwaitMaintenanceAsync(answer.Value!, cluster, cancellation).ConfigureAwait(false),
-            request.HttpContext.Response);
-    }
-
-    /// <summary>A suspect node is not waited for, so that the operator has time to force its maintenance.</summary>
-    private static async Task<NodeDocument> AwaitMaintenanceAsync(
-        NodeDocument node, ICluster cluster, CancellationToken cancellation)
-    {
-        for (int look = 0; look < 40 && node is { MaintenancePending: true, Suspect: null }; look++)
+        what = $"{what} {node.Name}";
+        if (!change.Maintenance || writer.IsDry)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), cancellation).ConfigureAwait(false);
-            node = await NodeEndpoints.FindAsync(node.Name, cluster, cancellation).ConfigureAwait(false);
+            return await SubmitAsync(what, node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);
         }
 
-        return node is { Maintenance: true, MaintenancePending: null } ? node : throw new ProblemException(
-            ProblemKinds.WrongState,
-            $"The maintenance of {node.Name} is not in effect: the node has not prepared for it yet, and is still fenced if it "
-                + "stays silent. Repeat the request. To spare it at once, although its silence may then block the other nodes' "
-                + $"locks, run: clusterctl maintenance {node.Name} --force");
+        MaintenanceStart start = new(cluster, writer, request.HttpContext.RequestServices.GetRequiredService<ApiLimits>());
+        change.AwaitsNode = !await start.IsSilentAsync(node).ConfigureAwait(false);
+
+        // A caller that goes away must not leave the maintenance pending. Each step has a time limit of its own.
+        Command command = new() { NodeConfigure = change };
+        await SubmitAsync(what, node.Name, command, change.BasedOn, cluster, writer, CancellationToken.None)
+            .ConfigureAwait(false);
+        return NodeEndpoints.Tagged(await start.CompleteAsync(node, change).ConfigureAwait(false), request.HttpContext.Response);
     }
 
     private static async Task<Ok<NodeDocument>> SubmitAsync(

@@ -22,7 +22,7 @@ internal sealed partial class FakeCluster
     /// <summary>The events that the state has emitted for the accepted commands.</summary>
     public List<ClusterEvent> Caused { get; } = [];
 
-    private CommandOutcome Apply(Command command)
+    public CommandOutcome Apply(Command command)
     {
         lock (_gate)
         {
@@ -123,6 +123,7 @@ internal sealed partial class FakeCluster
             Votes = record.Votes,
             Arbiter = record.IsArbiter,
             Maintenance = record.IsMaintained,
+            MaintenancePending = record.IsMaintenancePending ? true : null,
             Draining = record.IsDraining,
             Labels = record.Labels.ToDictionary(),
             Version = NodeTag.Of(record.Version),

@@ -76,6 +76,10 @@ internal sealed partial class FakeCluster : ICluster
 
     public Task<bool> CanSpareAsync(uint node, CancellationToken cancellation) => Task.FromResult(CanSpareOne);
 
+    public bool PeersAnswer { get; set; } = true;
+
+    public Task<bool> AnswersAsync(uint node, TimeSpan timeout) => Task.FromResult(PeersAnswer);
+
     public ulong OwnLife { get; set; } = 11;
 
     public Task<ulong> ReadOwnLifeAsync(CancellationToken cancellation) => Task.FromResult(OwnLife);

@@ -26,6 +26,7 @@ internal static class SavedDocuments
         Votes = (uint)node.Votes,
         IsArbiter = node.Arbiter,
         Maintenance = node.Maintenance,
+        MaintenancePending = node.MaintenancePending == true,
         Draining = node.Draining,
         Labels = { node.Labels.Select(label => new Label { Key = label.Key, Value = label.Value }) },
         Drills = { drills.Where(drill => drill.Request.Node == node.Id) },
