@@ -57,7 +57,7 @@ public sealed class NotificationTests
 
     [Fact]
     public Task A_shutdown_gives_none() =>
-        ExpectAsync(cluster => RunningCluster.CtlAsync(cluster.Nodes[0], "shutdown", "--yes", "--who", "ada"));
+        ExpectAsync(cluster => RunningCluster.CtlAsync(cluster.Nodes[0], "shutdown", "--yes", "--await-scrape", "--who", "ada"));
 
     [Fact]
     public async Task An_upgrade_gives_none()

@@ -16,12 +16,14 @@ internal sealed class ShutdownCommand(CommonOptions common, CliConsole console)
     {
         Option<bool> yes = new("--yes", "-y") { Description = "Do not ask for confirmation." };
         Option<bool> noWait = new("--no-wait") { Description = "Return as soon as the shutdown has begun." };
+        Option<bool> scrape =
+            new("--await-scrape") { Description = "Wait up to 30 s for a scrape by Prometheus, so that no alert is raised." };
         DurationOption timeout = NodeOptions.Timeout();
         timeout.Description = "How long to wait for all nodes to leave. The shutdown continues after it.";
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command("shutdown", "Stop the whole cluster without fencing. The machines stay on.")
         {
-            yes, noWait, timeout, who, new DryRunOption(),
+            yes, noWait, scrape, timeout, who, new DryRunOption(),
         };
         command.SetAction(async (result, cancellation) =>
         {
@@ -38,7 +40,7 @@ internal sealed class ShutdownCommand(CommonOptions common, CliConsole console)
                 "the cluster's id").ConfigureAwait(false);
             (ShutdownDocument begun, string text) = await api.PostAsync(
                 "/v1/cluster/shutdown",
-                new ShutdownRequest { Who = by, Cluster = cluster.Cluster },
+                new ShutdownRequest { Who = by, Cluster = cluster.Cluster, AwaitScrape = result.GetValue(scrape) ? true : null },
                 ApiJson.Default.ShutdownRequest,
                 ApiJson.Default.ShutdownDocument,
                 null,

@@ -11,4 +11,7 @@ public sealed record ShutdownRequest
 
     /// <summary>The cluster's id, as a typed confirmation. Required.</summary>
     public string? Cluster { get; init; }
+
+    /// <summary>True has the answering node wait up to 30 s for a scrape by Prometheus, so that no alert is raised.</summary>
+    public bool? AwaitScrape { get; init; }
 }

@@ -1,6 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
+using Cluster.Api.Server.Metrics;
 using Cluster.Membership.Protocol;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -21,7 +22,7 @@ internal static class ShutdownEndpoints
             .Submits();
 
     private static async Task<Accepted<ShutdownDocument>> ShutDownAsync(
-        HttpRequest request, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
+        HttpRequest request, ICluster cluster, ClusterWriter writer, ShutdownNotice notice, CancellationToken cancellation)
     {
         string example = $$"""{"who":"your name","cluster":"{{cluster.Name}}"}""";
         ShutdownRequest body =
@@ -39,6 +40,11 @@ internal static class ShutdownEndpoints
         await writer.CatchUpAsync(What, cancellation).ConfigureAwait(false);
         ClusterDocument before = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
         await writer.SubmitAsync(What, new Command { ClusterShutdown = new() { Who = who } }, cancellation).ConfigureAwait(false);
+        if (body.AwaitScrape == true && !writer.IsDry)
+        {
+            notice.Extend();
+        }
+
         return TypedResults.Accepted("/v1/cluster", new ShutdownDocument(
             [.. before.Nodes.Where(node => node.State == NodeState.Up).Select(node => node.Name)],
             [.. before.Groups.Where(group => group.Members.Count > 0).Select(group => group.Name)]));

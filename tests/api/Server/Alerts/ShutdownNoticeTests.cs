@@ -30,8 +30,21 @@ public sealed class ShutdownNoticeTests
     }
 
     [Fact]
+    public void The_wait_is_short_unless_this_shutdown_has_asked_for_more()
+    {
+        _notice.Scraped("a", OrderMs - 1);
+        Assert.False(_notice.AwaitsScrape(OrderMs + 2_000));
+        _notice.Extend();
+        Assert.True(_notice.AwaitsScrape(OrderMs + 29_999));
+        _notice.Cancel();
+        _notice.Begin(DateTimeOffset.UnixEpoch.AddSeconds(8), OrderMs);
+        Assert.False(_notice.AwaitsScrape(OrderMs + 2_000));
+    }
+
+    [Fact]
     public void The_wait_ends_after_half_a_minute_or_with_the_order()
     {
+        _notice.Extend();
         _notice.Scraped("a", OrderMs - 1);
         Assert.False(_notice.AwaitsScrape(OrderMs + 30_000));
         _notice.Cancel();
