@@ -52,6 +52,9 @@ internal sealed record Endpoint(string Text, Uri BaseAddress, string? SocketPath
             };
         }
 
-        return BaseAddress.AbsolutePath.TrimEnd('/') is { Length: > 0 } prefix ? new PathPrefixHandler(prefix, handler) : handler;
+        // Releases before 0.9.0 ignored the path, so scripts may name one of the daemon's own.
+        string prefix = BaseAddress.AbsolutePath.TrimEnd('/');
+        bool isPrefix = prefix.Length > 0 && prefix.Split('/')[1] is not ("v1" or "metrics" or "healthz");
+        return isPrefix ? new PathPrefixHandler(prefix, handler) : handler;
     }
 }

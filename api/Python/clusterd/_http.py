@@ -31,6 +31,8 @@ class Api:
         if token and not token.strip().isprintable():
             raise ValueError("the token must be one line of text")
         self._prefix = "" if url.scheme == "unix" else urllib.parse.quote(url.path.rstrip("/"), safe="/%:@+,;=")
+        if f"{self._prefix}/".startswith(("/v1/", "/metrics/", "/healthz/")):
+            self._prefix = ""  # Release 0.8.0 ignored the path, so programs may name one of the daemon's own.
         self._headers = {"Authorization": f"Bearer {token.strip()}"} if token else {}
         self._tls = tls
         self._connect_timeout = connect_timeout

@@ -6,6 +6,15 @@ namespace Cluster.Api.Cli.Tests;
 public sealed class PathPrefixTests
 {
     [Theory]
+    [InlineData("/v1")]
+    [InlineData("/v1/cluster")]
+    public async Task A_path_of_the_daemon_itself_is_ignored(string path)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        Assert.Equal(0, await new Terminal(new Uri(api.Address, path).ToString()).RunAsync("status"));
+    }
+
+    [Theory]
     [InlineData("ops/cluster")]
     [InlineData("ops/cluster/")]
     public async Task A_request_goes_below_the_path_of_the_endpoint(string prefix)
