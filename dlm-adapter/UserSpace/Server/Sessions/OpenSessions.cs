@@ -50,24 +50,22 @@ internal sealed class OpenSessions
     public EndedSessionsReport End(LockSpaceHost space, LockQuestion order, ILogger logger)
     {
         Session[] chosen =
-            [.. In(space).Where(session => session.Process.Id == order.Process && session.Number == (order.Session ?? session.Number))];
-        chosen = Array.FindAll(chosen, session => order.Name is null || session.LocksOn(order.Name).Length > 0);
-        if (order.Topic == LockTopic.EndSessions)
+            [.. In(space).Where(session => session.Process.Id == order.Process && session.LocksFor(order) is not [])];
+        int held = 0;
+        foreach (Session session in chosen)
         {
-            foreach (Session session in chosen)
+            int? heldSingly = session.TryEndLocks(order);
+            if (heldSingly is null && order.Topic == LockTopic.EndSessions)
             {
-                if (order.Name is not null && session.TryEndLocks(order.Name))
-                {
-                    continue;
-                }
-
                 session.End("an operator has ended this session");
                 session.Evict(isOrdered: true);
                 Log.SessionEndedByOperator(logger, session.Number, session.Process.Id, space.Name, session.Locks);
             }
+
+            held += heldSingly ?? session.Held;
         }
 
-        return new EndedSessionsReport { Ended = chosen.Length, Held = chosen.Sum(session => session.Held) };
+        return new EndedSessionsReport { Ended = chosen.Length, Held = held };
     }
 
     /// <summary>Ends the sessions that hold locks in a lock space. Those that only wait go on.</summary>

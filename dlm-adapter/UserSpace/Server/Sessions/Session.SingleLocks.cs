@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -6,29 +7,47 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <content>The loss or release of some of the locks, for a client whose unrelated locks share a session.</content>
 internal sealed partial class Session
 {
-    /// <summary>Its locks and requests on a resource.</summary>
-    public SessionLock[] LocksOn(string resource)
+    /// <summary>The locks and requests that an order selects by resource or alias; null if it is for the whole session.</summary>
+    public SessionLock[]? LocksFor(LockQuestion order)
     {
+        bool isNamed = Number == (order.Session ?? Number);
+        if (isNamed && order.Name is null)
+        {
+            return null;
+        }
+
         lock (Space.Gate)
         {
-            return [.. _locks.Values.Where(each => each.Resource.Text == resource)];
+            return
+            [
+                .. _locks.Values.Where(each =>
+                    (isNamed || each.Alias == order.Session) && (order.Name is null || each.Resource.Text == order.Name)),
+            ];
         }
     }
 
-    /// <summary>An operator's order for one resource. False: the client can only be told of the session's end.</summary>
-    public bool TryEndLocks(string resource)
+    /// <summary>An operator's order for some locks. Null: the client can only be told of the session's end.</summary>
+    /// <returns>How many of them are held.</returns>
+    public int? TryEndLocks(LockQuestion order)
     {
         lock (Space.Gate)
         {
-            if (_isEnded || _isHandedOver || _link is null || !Inquiries.Hello.TakesLockEnded)
+            if (_isEnded || _isHandedOver || _link is null || !Inquiries.Hello.TakesLockEnded
+                || LocksFor(order) is not { } ended)
             {
-                return false;
+                return null;
+            }
+
+            int held = ended.Count(IsHeld);
+            if (order.Topic != LockTopic.EndSessions)
+            {
+                return held;
             }
 
             // Giving up a request may grant the next, so the client is told of all first.
-            SessionLock[] ended = LocksOn(resource);
             foreach (SessionLock each in ended)
             {
+                each.NoteEnded();
                 Send(new ServerMessage { LockEnded = new LockEnded { Lock = each.Number, Reason = "an operator has ended it" } });
             }
 
@@ -42,7 +61,7 @@ internal sealed partial class Session
                 _ = EndUnlessReleasedAsync(ended);
             }
 
-            return true;
+            return held;
         }
     }
 

@@ -7,6 +7,11 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>A client's lock in the lock space: passes on what the space says.</summary>
 internal sealed class SessionLock(Session session, ulong number, int adoptsFrom) : HostedLock, IClientLock
 {
+    // Far above the numbers of sessions, and within what released tools take for one.
+    private const uint FirstAlias = 1_000_000_000;
+
+    private static uint s_aliases;
+
     // Under the space's gate.
     private Rarities? _rare = adoptsFrom == 0 ? null : new() { AdoptsFrom = adoptsFrom };
 
@@ -40,6 +45,9 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
     /// <summary>What its grants are sealed to; see <see cref="LockSeals"/>.</summary>
     public ulong Place { get; set; }
+
+    /// <summary>The session number under which it was listed, if that is not its session's.</summary>
+    public uint? Alias => _rare?.Alias;
 
     internal override int AdoptsFrom => _rare?.AdoptsFrom ?? 0;
 
@@ -76,12 +84,15 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         }
     }
 
+    /// <summary>An operator has ended it, and its session goes on. Under the space's gate.</summary>
+    public void NoteEnded() => (_rare ??= new()).IsEnded = true;
+
     public LockProcess DescribeProcess() => new()
     {
         Id = session.Process.Id,
         Command = session.Client.Command,
-        Session = session.Number,
-        SessionEnded = session.IsEnded && !session.IsInDoubt ? true : null,
+        Session = session.Inquiries.Hello.TakesLockEnded ? TakeAlias() : session.Number,
+        SessionEnded = (session.IsEnded && !session.IsInDoubt) || _rare is { IsEnded: true } ? true : null,
         InDoubt = session.IsInDoubt ? true : null,
         Evicted = session.IsEvicted ? true : null,
         NoticeLeftMs = session.Notices?.MillisecondsLeft(this),
@@ -163,6 +174,16 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         }
     }
 
+    // The Python client of 0.8.0 had a session for each lock, so scripts end one lock by the session that is listed for it.
+    private uint TakeAlias()
+    {
+        lock (session.Space.Gate)
+        {
+            _rare ??= new();
+            return _rare.Alias ??= FirstAlias + (Interlocked.Increment(ref s_aliases) % FirstAlias);
+        }
+    }
+
     // The client of an ended session learns of no new lock.
     private LockGrant Record(LockGrant held, uint operations)
     {
@@ -188,5 +209,9 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         public PendingNotices Notices;
 
         public int AdoptsFrom { get; init; }
+
+        public uint? Alias { get; set; }
+
+        public bool IsEnded { get; set; }
     }
 }

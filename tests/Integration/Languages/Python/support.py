@@ -47,7 +47,7 @@ def endpoint(node):
 
 def clusterctl(*arguments):
     environment = {**os.environ, "CLUSTER_ENDPOINT": endpoint("n1"), "CLUSTER_WHO": "ada"}
-    subprocess.run(["clusterctl", *arguments], env=environment, check=True, timeout=DEADLINE, stdout=subprocess.DEVNULL)
+    return subprocess.check_output(["clusterctl", *arguments], env=environment, timeout=DEADLINE, text=True)
 
 
 def end_sessions():

@@ -4,6 +4,7 @@ import asyncio
 import os
 import pickle
 import queue
+import re
 import signal
 import threading
 import time
@@ -65,6 +66,17 @@ class SessionTests(unittest.TestCase):
             self.assertFalse(waiter.done())
             end("awaited")
             self.assertRaisesRegex(clusterd.UnavailableError, "operator", waiter.result, DEADLINE)
+
+    def test_the_session_that_is_listed_for_a_lock_ends_only_that_lock(self):
+        with self.here.locks.lock("unlisted") as spared:
+            ended = self.here.locks.acquire("listed")
+            session = re.findall(r'"session":\s*(\d+)', clusterctl("locks", "default", "--resource", "listed", "--json"))[0]
+            clusterctl("locks", "end-session", "default", "--node", "n1", "--process", str(os.getpid()), "--session", session)
+            self.assertTrue(ended.lost.wait(DEADLINE))
+            self.assertTrue(self.there.is_busy("listed"))
+            ended.release()
+            self.there.take_and_release("listed")
+            self.assertFalse(spared.lost.is_set())
 
     def test_a_wait_for_an_own_block_is_refused_unless_another_thread_can_end_that(self):
         locked = self.here.locks.lock("nested")
