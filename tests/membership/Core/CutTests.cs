@@ -36,12 +36,12 @@ public sealed class CutTests
     }
 
     [Theory]
-    [InlineData(ToleranceMutations.None, 2)]
-    [InlineData(ToleranceMutations.RushShortCut, 1)]
+    [InlineData(ToleranceMutations.None, 3)]
+    [InlineData(ToleranceMutations.RushShortCut, 2)]
     public void Cuts_within_the_tolerance_cost_nothing(ToleranceMutations mutant, int members)
     {
         CutDriver cuts = new(mutant);
-        cuts.Join("a", 2, 3);
+        cuts.Join("a", 2, 3, 4);
         for (int round = 0; round < 3; round++)
         {
             cuts.Cut([2], [3]);
@@ -67,21 +67,24 @@ public sealed class CutTests
         Assert.Equal(members, cuts.NodesIn("a").Length);
     }
 
-    [Fact]
-    public void The_count_outlasts_a_suspicion_and_a_change_of_term_but_both_ends_must_be_heard()
+    // Two members also wait for a witness.
+    [Theory]
+    [InlineData(new uint[] { 2, 3, 4 }, 3)]
+    [InlineData(new uint[] { 2, 3 }, 5.5)]
+    public void The_count_outlasts_a_suspicion_and_a_change_of_term_but_both_ends_must_be_heard(uint[] members, double wait)
     {
         CutDriver cuts = new(tolerance: 30);
-        cuts.Join("a", 2, 3);
+        cuts.Join("a", members);
         cuts.Report([2], [3]);
         cuts.Run(29, 2, 4, 5);
 
         cuts.Driver.Log.Lead(cuts.Driver.Now, term: 3);
         cuts.Report([3], [2]);
-        cuts.Run(3);
-        Assert.Equal([2U, 3U], cuts.NodesIn("a"));
+        cuts.Run(wait);
+        Assert.Equal(members, cuts.NodesIn("a"));
         cuts.Run(1);
 
-        Assert.Equal([2U], cuts.NodesIn("a"));
+        Assert.Equal(members.Except([3U]), cuts.NodesIn("a"));
     }
 
     [Fact]
