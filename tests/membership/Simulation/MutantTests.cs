@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Cluster.Simulation.Cli;
 
@@ -69,14 +70,16 @@ public sealed class MutantTests
         Assert.Equal(Mutant.All.Count, Mutant.All.Select(mutant => mutant.Name).Distinct().Count());
         AssertCovered(mutant => mutant.Raft);
         AssertCovered(mutant => mutant.Membership);
-        AssertCovered(mutant => mutant.Restart);
+        AssertCovered(mutant => mutant.Restart, typeof(Membership.Tests.PlannedWorkTests).GetMethods()
+            .SelectMany(test => test.GetCustomAttributes<InlineDataAttribute>())
+            .SelectMany(row => row.Data).OfType<Membership.RestartMutations>());
         AssertCovered(mutant => mutant.Kernel);
         AssertCovered(mutant => mutant.Petting);
         AssertCovered(mutant => mutant.Tolerance);
 
-        static void AssertCovered<T>(Func<Mutant, T> switchOf)
+        static void AssertCovered<T>(Func<Mutant, T> switchOf, params IEnumerable<T> caughtByTests)
             where T : struct, Enum =>
-            Assert.Equal(Enum.GetValues<T>().Order(), Mutant.All.Select(switchOf).Distinct().Order());
+            Assert.Equal(Enum.GetValues<T>().Order(), Mutant.All.Select(switchOf).Union(caughtByTests).Order());
     }
 
     [Fact]
