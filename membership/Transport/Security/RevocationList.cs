@@ -34,7 +34,8 @@ public sealed class RevocationList(IEnumerable<CertificateIdentity> entries)
         }
         catch (Exception e) when (e is FormatException or OverflowException or UnauthorizedAccessException)
         {
-            throw new IOException($"{path} can't be read ({e.Message}); delete it and restart clusterd, which writes it again", e);
+            throw new IOException(
+                $"{path} can't be read ({e.Message}); delete it and restart clusterd, which writes it again", e);
         }
     }
 

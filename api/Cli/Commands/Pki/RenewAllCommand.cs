@@ -106,7 +106,8 @@ internal sealed class RenewAllCommand(CommonOptions common, CliConsole console)
             await renewal.RunAsync(result.GetRequiredValue(_ssh), DateTimeOffset.UtcNow).ConfigureAwait(false);
         JsonNode?[] rows = [.. nodes.Select(
             each => new JsonObject { ["node"] = each.Node, ["outcome"] = each.Outcome, ["detail"] = each.Detail })];
-        common.Show(result, console, new JsonObject { ["nodes"] = new JsonArray(rows) }.ToJsonString(), () => nodes.ForEach(each =>
+        string json = new JsonObject { ["nodes"] = new JsonArray(rows) }.ToJsonString();
+        common.Show(result, console, json, () => nodes.ForEach(each =>
             (each.Outcome == Renewal.Failed ? console.Error : console.Out)
                 .WriteLine(Words.Safe($"{each.Node} {each.Outcome}: {each.Detail.ReplaceLineEndings(" ")}"))));
         return nodes.Exists(each => each.Outcome == Renewal.Failed) ? ExitCode.Refused : ExitCode.Ok;
