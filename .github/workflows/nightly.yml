@@ -82,8 +82,6 @@ jobs:
         with:
           global-json-file: global.json
       - run: ./cluster torture --minutes 60 --jobs 4 --seed "$((1000 + GITHUB_RUN_NUMBER))"
-      - if: failure()
-        run: tail -n 200 artifacts/torture/*/{story,*-clusterd}.log
 
   seeds:
     runs-on: ubuntu-24.04

@@ -69,10 +69,13 @@ internal static class TortureRun
         string line = $"{(result.Passes ? "ok  " : "FAIL")} {clock.Elapsed.TotalSeconds,4:0} s  {plan}: {result.Text}";
         Console.WriteLine(result.Passes
             ? line
-            : $"{line}\n  logs:   {KeepLogs(plan, folder.Path, options.Logs)}"
+            : $"{line}{StoryIn(folder.Path)}\n  logs:   {KeepLogs(plan, folder.Path, options.Logs)}"
                 + $"\n  replay: ./cluster torture {plan} --watch {options.WatchSeconds}");
         return result;
     }
+
+    private static string StoryIn(string folder) => string.Concat(
+        Directory.GetFiles(folder, "story.log").SelectMany(File.ReadLines).TakeLast(40).Select(line => $"\n    {line}"));
 
     private static string KeepLogs(RoundPlan plan, string folder, string logs)
     {
