@@ -12,14 +12,16 @@ internal sealed class FencingRig
 {
     private readonly MonotonicTime _start;
 
-    public FencingRig(int size = 2, uint favoured = 1, ToleranceMutations mutations = default, RestartMutations work = default)
+    public FencingRig(
+        int size = 2, uint favoured = 1, ToleranceMutations mutations = default, RestartMutations work = default,
+        bool watchdogs = true)
     {
         Dictionary<NodeId, IReadOnlyList<int>> levels = new() { [new(1)] = [1, 2], [new(2)] = [1, 2], [new(3)] = [1, 2] };
         QuorumPolicy two = new() { TwoNode = true, TwoNodeDelay = TimeSpan.FromSeconds(4), TwoNodeFavoured = new(favoured) };
         Cluster = new StallCluster(size, TimingOf(6), mutations: mutations, configure: options => options with
         {
             Quorum = size == 2 ? two : options.Quorum,
-            SelfFencing = TimeSpan.FromSeconds(size == 2 ? 0 : 15),
+            SelfFencing = TimeSpan.FromSeconds(size > 2 && watchdogs ? 15 : 0),
             RestartMutations = work,
             Fencing = new FencePolicy { Levels = levels },
         });

@@ -70,7 +70,7 @@ public sealed class PlannedWorkTests
     [InlineData(RestartMutations.RestartTogether)]
     public void Of_three_daemons_that_ask_at_once_only_one_may_restart(RestartMutations mutant)
     {
-        var rig = new FencingRig(3, work: mutant);
+        var rig = new FencingRig(3, work: mutant, watchdogs: false);
         for (int node = 1; node <= 3; node++)
         {
             rig[node].Node.PrepareRestart(TimeSpan.FromSeconds(15), rig.Cluster.Now);

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Cluster.Membership.Tests;
 using Cluster.Simulation.Cli;
 
 namespace Cluster.Simulation.Tests;
@@ -70,16 +71,19 @@ public sealed class MutantTests
         Assert.Equal(Mutant.All.Count, Mutant.All.Select(mutant => mutant.Name).Distinct().Count());
         AssertCovered(mutant => mutant.Raft);
         AssertCovered(mutant => mutant.Membership);
-        AssertCovered(mutant => mutant.Restart, typeof(Membership.Tests.PlannedWorkTests).GetMethods()
-            .SelectMany(test => test.GetCustomAttributes<InlineDataAttribute>())
-            .SelectMany(row => row.Data).OfType<Membership.RestartMutations>());
+        AssertCovered(mutant => mutant.Restart, typeof(PlannedWorkTests));
         AssertCovered(mutant => mutant.Kernel);
         AssertCovered(mutant => mutant.Petting);
-        AssertCovered(mutant => mutant.Tolerance);
+        AssertCovered(mutant => mutant.Tolerance, typeof(CutWitnessTests));
 
-        static void AssertCovered<T>(Func<Mutant, T> switchOf, params IEnumerable<T> caughtByTests)
-            where T : struct, Enum =>
-            Assert.Equal(Enum.GetValues<T>().Order(), Mutant.All.Select(switchOf).Union(caughtByTests).Order());
+        // The simulator hunts a mutant, unless a theory in one of the named classes catches it.
+        static void AssertCovered<T>(Func<Mutant, T> switchOf, params Type[] classes)
+            where T : struct, Enum
+        {
+            IEnumerable<T> caught = classes.SelectMany(each => each.GetMethods())
+                .SelectMany(test => test.GetCustomAttributes<InlineDataAttribute>()).SelectMany(row => row.Data).OfType<T>();
+            Assert.Equal(Enum.GetValues<T>().Order(), Mutant.All.Select(switchOf).Union(caught).Order());
+        }
     }
 
     [Fact]
