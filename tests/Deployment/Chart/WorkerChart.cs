@@ -25,7 +25,8 @@ internal static class WorkerChart
         return ManifestSet.Parse(result.Output);
     })).Value;
 
-    public static JsonNode PodOf(this ManifestSet set, string kind) => set.Of(kind).Single().At("spec", "template")!;
+    public static JsonNode PodOf(this ManifestSet set, string kind) =>
+        set.Of(kind).Single(each => !each.Name().EndsWith("-fencer", StringComparison.Ordinal)).At("spec", "template")!;
 
     public static JsonNode Container(this JsonNode pod, string name) => pod.Containers().Single(one => one.Text("name") == name);
 
