@@ -21,6 +21,9 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
     public bool IsEmpty => _view is { } view && view.List.Services.All(service =>
         service.Node != view.Host.Name && _runners.GetValueOrDefault(service.Name) is { IsStopped: true });
 
+    /// <summary>Whether this node is known to hold a service.</summary>
+    public bool HoldsAny => _view is { } view && view.List.Services.Any(service => service.Node == view.Host.Name);
+
     /// <summary>Whether it offers its node for services, by joining the supervisors' group.</summary>
     public bool TakesServices => !_isLeaving && _view is { Host.TakesServices: true };
 

@@ -19,14 +19,11 @@ internal sealed class SupervisorLoop(
     /// <summary>Evidence, claims and releases are events, and are read at once. All else waits for this.</summary>
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a stop for good waits for the cluster once no action is left.</summary>
-    private static readonly TimeSpan s_releaseTimeout = TimeSpan.FromSeconds(10);
-
     private readonly Supervisor _core = new();
     private readonly Channel<Action> _inputs = Channel.CreateUnbounded<Action>();
     private MonotonicTime _readAt = MonotonicTime.DistantPast;
     private MonotonicTime _notifyAt = MonotonicTime.DistantPast;
-    private MonotonicTime? _leavingSince;
+    private ReleaseTimer? _release;
     private (ServiceList Document, string Tag)? _polled;
     private bool _isReading;
     private bool _isExiting;
@@ -39,7 +36,7 @@ internal sealed class SupervisorLoop(
     public void Leave() => Post(() =>
     {
         _core.Leave();
-        _leavingSince ??= BootTime.Now;
+        _release ??= new ReleaseTimer(BootTime.Now);
     });
 
     /// <returns>The exit code.</returns>
@@ -99,19 +96,18 @@ internal sealed class SupervisorLoop(
 
         ShowProgress(now);
         presence.Follow(mayJoin: _core.TakesServices, mayStay: _core.TakesServices || !_core.IsEmpty, now);
-        if (_leavingSince is not { } since)
+        if (_release is null)
         {
             return null;
         }
 
-        _leavingSince = _core.IsBusy ? now : since;
         if (_core.IsEmpty)
         {
             log.WriteLine("Exiting: no service runs on this node");
             return ExitCode.Ok;
         }
 
-        if (!_core.IsBusy && now - since > s_releaseTimeout)
+        if (_release.HasExpired(now, _core.IsBusy, _core.HoldsAny && cluster.Current.IsConnected && !cluster.Lease.IsHeld))
         {
             log.WriteLine("Exiting, although this node may still hold services; they move only once it is fenced or rebooted");
             return ExitCode.Refused;

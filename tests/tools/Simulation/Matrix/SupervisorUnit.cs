@@ -9,8 +9,6 @@ namespace Cluster.Simulation.Matrix;
 /// <summary>The real <see cref="Supervisor"/>, with a model of its loop. The resource outlives it, but not the boot.</summary>
 internal sealed class SupervisorUnit(World world, Machine machine)
 {
-    private const double ReleaseSeconds = 10;
-
     private readonly RandomStream _random = world.Stream($"supervisor of {machine.BootId}");
     private readonly SupervisorPresence _presence = new(machine);
     private Supervisor? _core;
@@ -22,7 +20,7 @@ internal sealed class SupervisorUnit(World world, Machine machine)
     private long _busyUntil;
     private long _hangsUntil;
     private double _hung;
-    private double? _leaving;
+    private ReleaseTimer? _release;
 
     public bool IsRunning => _core is not null;
 
@@ -42,7 +40,7 @@ internal sealed class SupervisorUnit(World world, Machine machine)
     public void Leave()
     {
         _core?.Leave();
-        _leaving = 0;
+        _release = new ReleaseTimer(machine.Clock.Now);
     }
 
     /// <param name="daemon">Null unless it answers and has joined.</param>
@@ -79,8 +77,8 @@ internal sealed class SupervisorUnit(World world, Machine machine)
         effects.Notes.ForEach(note => world.Trace.Line(machine.Number, $"supervisor: {note}"));
         effects.Orders.ForEach(order => Act(core, order));
         effects.Reports.ForEach(report => Send(core, daemon, report.Service, report.Request));
-        _leaving = _leaving is not null && core.IsBusy ? 0 : _leaving + Units.TickSeconds;
-        if (_leaving is not null && (core.IsEmpty || _leaving > ReleaseSeconds))
+        bool awaitsQuorum = core.HoldsAny && machine.Daemon is not null && now >= _lease;
+        if (_release is not null && (core.IsEmpty || _release.HasExpired(now, core.IsBusy, awaitsQuorum)))
         {
             Exit("it is stopped");
         }
