@@ -61,9 +61,10 @@ internal sealed class AttemptPlanner(
     }
 
     /// <summary>The next attempt; null while nobody can carry it out.</summary>
-    public FenceAttemptStart? Next(FenceOperation operation, IReadOnlyList<FenceLevel> usable, MonotonicTime now, Incarnation ownLife)
+    public FenceAttemptStart? Next(
+        FenceOperation operation, IReadOnlyList<FenceLevel> usable, MonotonicTime now, Incarnation ownLife, bool undoes = false)
     {
-        bool on = operation.Phase == FencePhase.SwitchingOn;
+        bool on = undoes || operation.Phase == FencePhase.SwitchingOn;
         StopSign? sign = StopSigns.For(operation, state);
         FenceLevel level = on && operation.Kind != FenceKind.On
             ? LevelThatSucceeded(operation, usable)

@@ -206,6 +206,18 @@ internal sealed class FenceSupervisor(
     private void Start(
         FenceOperation operation, IReadOnlyList<FenceLevel> levels, FenceCare care, MonotonicTime now, Incarnation ownLife)
     {
+        // A target that answers was not switched off, and a level that has yet to be tried may give evidence.
+        MonotonicTime heard = MonotonicTime.Max(log.HeardAt(operation.Node), log.Status.LeaderSince);
+        if (DrillUndo.LevelOf(operation) is { } drilled
+            && operation.Node != self
+            && now >= heard + settings.Timing.Lease
+            && levels.All(level => operation.Attempts.Any(each => each.Level == level.Number))
+            && planner.Next(operation, [drilled], now, ownLife, undoes: true) is { } undo)
+        {
+            care.Proposal.Propose(new Command { RequiredLevel = FeatureLevels.Gate, FenceAttemptStart = undo }, now);
+            return;
+        }
+
         bool on = operation.Phase == FencePhase.SwitchingOn;
         if (on && operation.Kind == FenceKind.Reboot && workloads.KeepsOff(operation.Node, now))
         {
@@ -263,7 +275,6 @@ internal sealed class FenceSupervisor(
             guard.MarkAtWork(operation.Node, now);
         }
 
-        MonotonicTime heard = MonotonicTime.Max(log.HeardAt(operation.Node), log.Status.LeaderSince);
         start.TargetIsSilent = !on && operation.Node != self && now >= heard + (settings.Timing.Lease / 2);
         care.Proposal.Propose(new Command { FenceAttemptStart = start }, now);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.ActBeforeCommit) && start.Executor == self.Value)

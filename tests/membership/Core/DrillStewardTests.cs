@@ -38,6 +38,28 @@ public sealed class DrillStewardTests
         Assert.Equal([1, 2], _cluster.Operation.Attempts.Select(attempt => attempt.Level));
     }
 
+    [Theory]
+    [InlineData(true, AttemptAction.SwitchOn)]
+    [InlineData(false, AttemptAction.SwitchOff)]
+    public void A_silent_target_that_no_level_proves_off_is_switched_on_without_evidence(bool isSilent, AttemptAction next)
+    {
+        RunToAttempt(level: 1);
+        if (isSilent)
+        {
+            _cluster.Driver.Log.Silent.Add(new NodeId(3));
+        }
+
+        _cluster.Finish(ReplicatedFencing.Unreachable with { Failure = AttemptFailures.OffWhileRunning });
+        RunUntil(() => Drill.Result == DrillResult.DrillFailed);
+        _cluster.Finish(ReplicatedFencing.Unreachable);
+        RunUntil(() => _cluster.Last.Number == 3);
+        Assert.Equal((1, next), (_cluster.Last.Level, _cluster.Last.Action));
+
+        _cluster.Finish(ReplicatedFencing.Off with { Evidence = Evidence.None });
+        RunUntil(() => _cluster.Last.Number == 4);
+        Assert.Equal((NodeLifeState.Down, AttemptAction.SwitchOff), (_cluster.Driver.StateOf(3), _cluster.Last.Action));
+    }
+
     [Fact]
     public void The_check_does_not_pass_while_another_node_is_silent()
     {

@@ -28,7 +28,9 @@ internal sealed class FenceAttempts(
         NodeRecord target = nodes[operation.Node];
         bool letsIn = operation.Kind == FenceKind.On;
         AttemptAction expected = operation.Phase == FencePhase.SwitchingOn ? AttemptAction.SwitchOn : AttemptAction.SwitchOff;
-        if (start.Action != expected || (letsIn ? unfencing.IsOvertaken(operation) : target.State == NodeLifeState.Up))
+        bool isExpected = start.Action == expected
+            || (start.Action == AttemptAction.SwitchOn && DrillUndo.LevelOf(operation)?.Number == start.Level);
+        if (!isExpected || (letsIn ? unfencing.IsOvertaken(operation) : target.State == NodeLifeState.Up))
         {
             return context.Refused(OutcomeCode.WrongState, $"operation {operation.Id.Value} is not ready for this action");
         }
@@ -105,11 +107,11 @@ internal sealed class FenceAttempts(
             loops.RespectShutdown(operation, end);
             EvidenceFound(operation, evidence);
         }
-        else if (!off && succeeded)
+        else if (operation.Phase == FencePhase.SwitchingOn && succeeded)
         {
             ledger.Close(operation, "powered-on");
         }
-        else if (!off && operation.HasUsedAllSwitchOns)
+        else if (operation.Phase == FencePhase.SwitchingOn && operation.HasUsedAllSwitchOns)
         {
             ledger.Close(operation, "on-failed");
         }
