@@ -44,7 +44,8 @@ internal sealed class CutWitness(NodeId self, ClusterState state)
         List<CutReport> found = [];
         _lookedAt = state.AppliedIndex;
         Dictionary<(NodeId Node, string Endpoint), int> missed = [];
-        foreach ((GroupMember end, GroupMember? opposite) in Witnessed().Concat(state.Groups.SelectMany(NamedOnlyHere)))
+        foreach ((GroupMember end, GroupMember? opposite) in
+            Witnessed().Concat(state.Groups.SelectMany(NamedOnlyHere)).Concat(state.Cuts.SelectMany(OfRefusedJoin)))
         {
             if (state.FindNode(end.Node) is not { IsSuspect: false } node
                 || state.Cuts.Any(cut => CutSides.IsPath(cut, self, end))
@@ -83,6 +84,20 @@ internal sealed class CutWitness(NodeId self, ClusterState state)
                 yield return (link.Loser, link.Peer);
                 yield return (link.Peer, link.Loser);
             }
+        }
+    }
+
+    private IEnumerable<(GroupMember End, GroupMember? Opposite)> OfRefusedJoin(MemberCut cut)
+    {
+        if (cut.JoinerEndpoint.Length > 0 && cut.From != self.Value && cut.To != self.Value && state.Voters.Contains(self)
+            && CutSides.ServedAlone(state.Groups, cut) is [var group, ..])
+        {
+            GroupMember member = group.Members.Single().Member;
+            GroupMember joiner = member with { Node = new NodeId(cut.From), Endpoint = cut.JoinerEndpoint };
+            yield return (member, joiner);
+
+            // A refused joiner may have exited. As its own opposite it is probed, but never reported.
+            yield return (joiner, joiner);
         }
     }
 

@@ -114,7 +114,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.WorkloadDeclare => _releases.Declare(command.WorkloadDeclare),
         Command.KindOneofCase.ReleaseReport => _releases.Report(command.ReleaseReport),
         Command.KindOneofCase.CutResolve => _cutRules.Resolve(command.CutResolve),
-        Command.KindOneofCase.CutReport => _cuts.Report(command.CutReport),
+        Command.KindOneofCase.CutReport => _cutRules.Report(command.CutReport),
         Command.KindOneofCase.GroupJoin => _cuts.Refuse(command.GroupJoin) ?? _groupJoins.Join(command.GroupJoin),
         Command.KindOneofCase.GroupLeave => _groupDepartures.Leave(command.GroupLeave),
         Command.KindOneofCase.GroupAck => _generations.Acknowledge(command.GroupAck),

@@ -119,6 +119,7 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
             if (BootTime.Now > deadline && BootTime.Now < runtime.LeaseDeadline)
             {
                 CutReport report = new() { From = self.Value, To = member.Node.Value, Endpoint = member.Endpoint };
+                report.JoinerEndpoint = IsLockManager(join) ? join.Endpoint : "";
                 await runtime.SubmitAsync(new Command { CutReport = report }, cancellation).ConfigureAwait(false);
                 return;
             }

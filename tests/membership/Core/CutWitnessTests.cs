@@ -1,3 +1,5 @@
+using Cluster.Membership.Protocol;
+
 namespace Cluster.Membership.Tests;
 
 /// <summary>What node 1 finds out about links that members report.</summary>
@@ -81,6 +83,43 @@ public sealed class CutWitnessTests
         Assert.Equal(shown, cuts.Driver.Node.FlappingLinks(cuts.Driver.Now).Count);
         Assert.Empty(cuts.Driver.Node.FlappingLinks(cuts.Driver.Now + TimeSpan.FromMinutes(1)));
     }
+
+    [Theory]
+    [InlineData(new uint[] { 3 }, 3U)]
+    [InlineData(new uint[] { 2 }, 2U)]
+    [InlineData(new uint[] { 2, 3 }, 2U)]
+    [InlineData(new uint[0], 2U)]
+    public void The_only_member_gives_way_if_a_witness_reaches_only_the_joiner(uint[] reached, uint serving)
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 2);
+
+        RefuseJoiner(cuts, 3);
+        Probe(cuts, reached);
+        cuts.Join("a", serving == 3 ? [2, 3] : [3]);
+
+        Assert.Equal([serving], cuts.NodesIn("a"));
+        Assert.DoesNotContain(cuts.State.Cuts, cut => cut.Loser == serving);
+    }
+
+    [Theory]
+    [InlineData(new uint[] { 2 }, new uint[0])]
+    [InlineData(new uint[] { 2, 5 }, new uint[] { 2 })]
+    public void Two_joiners_outweigh_only_a_member_that_works_with_no_other(uint[] inOtherGroup, uint[] staying)
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 2);
+        cuts.Join("b", inOtherGroup);
+
+        RefuseJoiner(cuts, 3);
+        RefuseJoiner(cuts, 4);
+
+        Assert.Equal(staying, cuts.NodesIn("a"));
+        Assert.DoesNotContain(cuts.State.FindGroup("a")!.Departed, each => each.Clean);
+    }
+
+    private static void RefuseJoiner(CutDriver cuts, uint node) => cuts.Driver.Commit(
+        new Command { CutReport = new() { From = node, To = 2, Endpoint = "n2:7300", JoinerEndpoint = $"n{node}:7300" } });
 
     // For 10 s, which outlasts the tolerance.
     private static void Probe(CutDriver cuts, uint[] reached)

@@ -47,18 +47,48 @@ internal sealed class CutRules(
             (GroupRecord group, MemberId id) = (link.Group, link.Loser.Id);
             if (!group.IsKernelHeld && group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))
             {
-                string reason = $"expelled: {Describe(link, links)}";
-                GroupGenerations.Depart(group, record, clean: false);
-                group.DepartedMap[id] = group.DepartedMap[id] with { Cause = "it was cut off" };
-                generations.Stop(group, [id], reason);
+                Expel(group, record, Describe(link, links));
             }
         }
 
         return context.Accepted();
     }
 
+    /// <summary>
+    /// A lock manager that is alone in its groups has no member to report it, and would keep all other nodes out. It gives way
+    /// once a joiner and a further node have both failed to reach it.
+    /// </summary>
+    public CommandOutcome Report(CutReport report)
+    {
+        CommandOutcome outcome = cuts.Report(report);
+        List<MemberCut> missed = [.. cuts.Lasting.Where(cut => (cut.To, cut.Endpoint) == (report.To, report.Endpoint))];
+        List<MemberCut> refused = missed.FindAll(cut => cut.JoinerEndpoint.Length > 0 && !HasLost(new NodeId(cut.From)));
+        string[] names = [.. missed.Select(cut => nodes[new NodeId(cut.From)].Name).Distinct()];
+        if (!report.IsOpen && refused.Count > 0 && names.Length > 1
+            && nodes[new NodeId(report.To)] is { IsSuspect: false, IsRestarting: false }
+            && CutSides.ServedAlone(groups.All, refused[0]) is { Count: > 0 } lost)
+        {
+            refused.ForEach(cut => cuts.Reverse(cut, lost.Select(group => group.Name)));
+            foreach (GroupRecord group in lost)
+            {
+                GroupMemberRecord only = group.Members.Single();
+                Expel(group, only, GroupBlame.DescribeCut(only, names));
+            }
+        }
+
+        return outcome;
+    }
+
     private static string Describe(CutLink cut, List<CutLink> links) => GroupBlame.DescribeCut(
-        cut.Group.MemberMap[cut.Loser.Id], links.Where(link => link.Loser.Id == cut.Loser.Id).Select(link => link.Peer));
+        cut.Group.MemberMap[cut.Loser.Id], links.Where(link => link.Loser.Id == cut.Loser.Id).Select(link => link.Peer.NodeName));
+
+    private void Expel(GroupRecord group, GroupMemberRecord record, string why)
+    {
+        MemberId id = record.Member.Id;
+        GroupGenerations.Depart(group, record, clean: false);
+        group.DepartedMap[id] = group.DepartedMap[id] with { Cause = "it was cut off" };
+        generations.Stop(group, [id], $"expelled: {why}");
+    }
 
     private List<CutLink> Find() => context.FeatureLevel < FeatureLevels.Tolerance ? [] : CutSides.Find(
         groups.All, HasLost, context.FeatureLevel < FeatureLevels.TestedPaths ? [] : cuts.Lasting, context.ToleranceMutations);

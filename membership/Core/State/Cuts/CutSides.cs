@@ -51,6 +51,13 @@ internal static class CutSides
         ];
     }
 
+    /// <summary>The groups of the lock manager that a cut leads to; none if it shares one, or is a kernel.</summary>
+    public static List<GroupRecord> ServedAlone(IEnumerable<GroupRecord> groups, MemberCut cut)
+    {
+        List<GroupRecord> served = [.. groups.Where(group => group.Members.Any(each => IsPath(cut, new(cut.From), each.Member)))];
+        return served.TrueForAll(group => group is { Members.Count: 1, IsKernelHeld: false }) ? served : [];
+    }
+
     public static bool IsPath(MemberCut cut, NodeId from, GroupMember to) =>
         (cut.From, cut.To, cut.Endpoint) == (from.Value, to.Node.Value, to.Endpoint);
 

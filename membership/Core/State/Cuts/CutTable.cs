@@ -38,10 +38,19 @@ internal sealed class CutTable(StateContext context, NodeTable nodes, GroupTable
         else
         {
             bool isWitness = report.IsWitness && context.FeatureLevel >= FeatureLevels.TestedPaths;
-            FindOrAdd(report.From, report.To, report.Endpoint, loser: isWitness ? report.To : report.From);
+            MemberCut cut = FindOrAdd(report.From, report.To, report.Endpoint, loser: isWitness ? report.To : report.From);
+            cut.JoinerEndpoint = context.FeatureLevel >= FeatureLevels.TestedPaths ? report.JoinerEndpoint : "";
         }
 
         return context.Accepted();
+    }
+
+    /// <summary>The lock manager that a joiner could not reach has given way in these groups.</summary>
+    public void Reverse(MemberCut cut, IEnumerable<string> lost)
+    {
+        _cuts.Remove(cut);
+        MemberCut reversed = FindOrAdd(cut.From, cut.To, cut.Endpoint, loser: cut.To);
+        reversed.Groups.AddRange([.. lost.Except(reversed.Groups)]);
     }
 
     public CommandOutcome? Refuse(GroupJoin join) =>

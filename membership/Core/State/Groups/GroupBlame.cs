@@ -25,8 +25,8 @@ internal static class GroupBlame
         return $"{processes}{(more > 0 ? $" and {more} more" : "")} on {departed.Member.NodeName}";
     }
 
-    public static string DescribeCut(GroupMemberRecord member, IEnumerable<GroupMember> others) =>
-        $"{Name(member)} at {member.Member.Endpoint} is cut off from {string.Join(", ", others.Select(each => each.NodeName))}";
+    public static string DescribeCut(GroupMemberRecord member, IEnumerable<string> nodes) =>
+        $"{Name(member)} at {member.Member.Endpoint} is cut off from {string.Join(", ", nodes)}";
 
     // Its own daemon is the witness, so no network fault can be the reason; and it explains every broken link to it.
     private static GroupStall? Hung(GroupRecord group)
@@ -75,7 +75,8 @@ internal static class GroupBlame
             member.Health is null,
             member.Member.Id.Value))!;
         IEnumerable<GroupMember> others = broken[blamed.Member.Id].Select(id => group.MemberMap[id].Member);
-        return new GroupStall(GroupStallCause.Unreachable, blamed.Member, DescribeCut(blamed, others));
+        return new GroupStall(
+            GroupStallCause.Unreachable, blamed.Member, DescribeCut(blamed, others.Select(each => each.NodeName)));
     }
 
     private static GroupStall? Held(GroupRecord group)

@@ -102,6 +102,7 @@ internal sealed class LockdUnit(World world, Machine machine)
             foreach (GroupMember member in cutOff)
             {
                 CutReport report = new() { From = machine.Id.Value, To = member.Node.Value, Endpoint = member.Endpoint };
+                report.JoinerEndpoint = $"{machine.Name}:{Group}";
                 daemon.Submit(new Command { CutReport = report }, static _ => { });
             }
         }
