@@ -26,6 +26,12 @@ public sealed record MembershipOptions
     /// </summary>
     public string Kubelet { get; init; } = "";
 
+    /// <summary>
+    /// How long the holder of the named service may lack a supervisor before it is fenced; null for no limit. The core can't
+    /// read a service's definition or reports. The function must be pure.
+    /// </summary>
+    public Func<ClusterState, string, TimeSpan?>? ServiceTimeout { get; init; }
+
     /// <summary>The default of <see cref="ReleaseWait"/>.</summary>
     public static TimeSpan DefaultReleaseWait { get; } = TimeSpan.FromSeconds(60);
 

@@ -59,6 +59,7 @@ internal static class NodeFactory
             Name = options.Own.Name,
             ApiUrl = options.ApiUrl,
             Kubelet = options.Kubelet,
+            ServiceTimeout = options.ServiceTimeout,
             HasWorkload = options.HasWorkload,
             Releasers = options.Releasers,
             ReleaseWait = options.ReleaseWait,

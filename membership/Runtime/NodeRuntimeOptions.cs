@@ -85,6 +85,9 @@ public sealed record NodeRuntimeOptions
     /// </summary>
     public string Kubelet { get; init; } = "";
 
+    /// <inheritdoc cref="MembershipOptions.ServiceTimeout"/>
+    public Func<ClusterState, string, TimeSpan?>? ServiceTimeout { get; init; }
+
     /// <inheritdoc cref="MembershipOptions.HasWorkload"/>
     public bool HasWorkload { get; init; }
 

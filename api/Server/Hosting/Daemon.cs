@@ -1,3 +1,4 @@
+using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Joining;
@@ -194,6 +195,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         LogSegmentBytes = _configuration.Log.SegmentBytes,
         ApiUrl = _configuration.Api.Advertise.ToString().TrimEnd('/'),
         Kubelet = _configuration.Kubelet,
+        ServiceTimeout = AbandonedServices.TimeoutOf,
         BootId = bootId,
         Identities = Identities(),
         SelfFencing = guard?.Promise ?? TimeSpan.Zero,

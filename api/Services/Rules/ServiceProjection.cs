@@ -19,7 +19,13 @@ public static class ServiceProjection
     public static ServiceList Of(ClusterState state, string answeredBy) => Copy(state, answeredBy).Value;
 
     /// <summary>Only copies. The first reader of the value parses and judges, on any thread and without the state.</summary>
-    public static Lazy<ServiceList> Copy(ClusterState state, string answeredBy)
+    public static Lazy<ServiceList> Copy(ClusterState state, string answeredBy) => Copy(state, answeredBy, state.Services);
+
+    /// <summary>A list with one service at most, which is cheap enough for the daemon's loop.</summary>
+    internal static ServiceList Only(ClusterState state, string name) =>
+        Copy(state, "", state.Services.Where(each => each.Name == name)).Value;
+
+    private static Lazy<ServiceList> Copy(ClusterState state, string answeredBy, IEnumerable<SavedService> services)
     {
         GroupRecord? group = state.FindGroup(ServiceNames.SupervisorGroup);
         var supervisors = (group?.Members ?? []).ToLookup(each => each.Member.Node, each => (ulong?)each.Member.Id.Value);
@@ -30,7 +36,7 @@ public static class ServiceProjection
             .. state.Nodes.Select(node => Host(
                 node, state, supervisors[node.Id].LastOrDefault(), silent.Contains(node.Id), withOperation.Contains(node.Id))),
         ];
-        Func<ServiceDocument?>[] copies = [.. state.Services.Select(saved => Service(saved, state, hosts))];
+        Func<ServiceDocument?>[] copies = [.. services.Select(saved => Service(saved, state, hosts))];
         ulong index = state.AppliedIndex.Value;
         uint level = state.FeatureLevel;
         return new(() =>

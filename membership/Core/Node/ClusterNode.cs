@@ -174,6 +174,7 @@ public sealed partial class ClusterNode
             new StabilityWatch(State, _dutyLog, _grantor),
             new DeferralWatch(State, _dutyLog, _grantor),
             new HungDiskWatch(State, penalties, _grantor),
+            new AbandonedServiceWatch(options, State, penalties, _grantor),
             new MaintenanceSteward(State, _members),
             new EmptyGroupWatch(State, _dutyLog, _grantor),
             new BurstWatch(State, _dutyLog, _grantor),

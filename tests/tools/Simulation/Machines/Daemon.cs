@@ -1,3 +1,4 @@
+using Cluster.Api.Planning.Supervision;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
@@ -64,6 +65,7 @@ internal sealed class Daemon : HostProcess
                 Name = machine.Name,
                 ApiUrl = "http://" + machine.Name,
                 Kubelet = TolerancePlan.HasKubelets(world.Plan) ? machine.Name : "",
+                ServiceTimeout = AbandonedServices.TimeoutOf,
                 Nonce = nonce,
                 BootId = machine.BootId,
                 Identities = machine.Identities,
