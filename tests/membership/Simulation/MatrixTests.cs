@@ -28,6 +28,18 @@ public sealed class MatrixTests
     [InlineData("two/maintenance/lockd-death/worked-leader/before/permanent")]
     public void Mechanisms_that_are_right_alone_are_right_together(string cell) => AssertClean("--cells", cell);
 
+    [Theory]
+    [InlineData("two/reboot/daemon-hang/leader/start/passing", "7")]
+    [InlineData("three/drill/power-loss/bystander-of-leader/middle/passing", "7")]
+    [InlineData("five/drill/one-way-cut/leader/middle/permanent", "23")]
+    [InlineData("two-and-arbiter/reboot/blocked-lock-port/bystander-of-leader/middle/permanent", "23")]
+    [InlineData("two-and-arbiter/move/supervisor-death/worked/start/permanent", "23")]
+    [InlineData("three/replace-node/cut/bystander/end/permanent", "23")]
+    [InlineData("three/devices/blackout/worked/before/permanent", "23")]
+    [InlineData("three/upgrade/blocked-lock-port/bystander-of-leader/start/permanent", "23")]
+    public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
+        AssertClean("--cells", cell, "--seed", seed);
+
     [Fact]
     public void A_sample_is_clean() =>
         Assert.StartsWith("16 of ", AssertClean("--sample", "16", "--seed", "1"), StringComparison.Ordinal);

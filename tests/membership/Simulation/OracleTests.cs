@@ -80,6 +80,26 @@ public sealed class OracleTests
     }
 
     [Fact]
+    public void An_unproven_device_excuses_only_a_machine_that_has_lost_power()
+    {
+        MachineObservation dead = s_hung with { Fault = FaultKind.PowerLoss, IsOn = false, HasUnprovenDevice = true };
+
+        AssertExcused(Excuse.UnprovenDevice, dead, s_blocked, s_blocked);
+        AssertBreach(Breach.LocksBlocked, dead with { HasUnprovenDevice = false }, s_blocked, s_blocked);
+        AssertBreach(Breach.LocksBlocked, s_hung with { HasUnprovenDevice = true }, s_blocked, s_blocked);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_old_level_excuses_only_that_the_broken_end_of_a_lock_link_stays(bool isServing)
+    {
+        MachineObservation broken = s_busy with { Fault = FaultKind.BlockedLockPort, FaultLasts = true, TakesLocks = isServing };
+
+        Assert.Equal(isServing, Oracle.Judge(new Observation([broken, s_blocked, s_blocked]) { IsAtOldLevel = true }).Passes);
+    }
+
+    [Fact]
     public void Nothing_excuses_a_second_copy_or_a_bad_answer() => Assert.Equal(
         [Breach.ServiceTwice, Breach.FalseAnswer, Breach.NoAnswer],
         Oracle.Judge(new Observation([s_hung]) { IsShutDown = true, ServiceRanTwice = true, FalseAnswer = "a", Unanswered = "b" })

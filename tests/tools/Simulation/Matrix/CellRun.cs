@@ -117,6 +117,7 @@ internal sealed class CellRun
             Judgement judgement = Oracle.Judge(new Observation(machines)
             {
                 IsTwoNode = _cell.Shape == Shape.Two && machines.Count(each => !each.HasNoVote) == 2,
+                IsAtOldLevel = _cell.Work == Work.Upgrade && _terminal.State.FeatureLevel < FeatureLevels.TestedPaths,
                 IsShutDown = work.IsShutDown,
                 FalseAnswer = work.FalseAnswer,
                 Unanswered = work.Unanswered,
@@ -158,7 +159,9 @@ internal sealed class CellRun
             IsLockdStopped = machine.IsLockdDisabled,
             IsDrained = isWorked && node.IsDraining && (work.WantsDrain || state.Drills.Running is not null),
             IsInMaintenance = isWorked && node.IsMaintained,
-            HasNoVote = machine == _world.Machines[^1] && node.Incarnation.Value == 0,
+            HasNoVote = machine == _world.Machines[^1]
+                && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
+            HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.Count == 0,
             Votes = _cell.Work == Work.Votes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
             HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt,
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,

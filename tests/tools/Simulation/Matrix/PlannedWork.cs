@@ -25,6 +25,9 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
     /// <summary>The operator has asked for a drain, and has not been told that it has ended.</summary>
     public bool WantsDrain { get; private set; }
 
+    /// <summary>The fault strikes in the moment between the join of a third node and its promotion.</summary>
+    public bool EndsBeforePromotion { get; private set; }
+
     public string? FalseAnswer => _falseAnswer ??=
         IsShutdownReported && world.Members.FirstOrDefault(each => each.Units is { Supervisor.RunsService: true }) is { } busy
             ? $"the shutdown has succeeded, but the service runs on {busy.Name}"
@@ -69,10 +72,10 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
         Work.Restart => Restart(),
         Work.LockdStop => StopLockd(),
         Work.Upgrade => Upgrade(),
-        Work.AddNode => terminal.Add(world.Machines[^1], isArbiter: false) && At(Phase.Middle) && Boot(world.Machines[^1]),
+        Work.AddNode => terminal.Add(world.Machines[^1], isArbiter: false) && At(Phase.Middle) && Install(world.Machines[^1]),
         Work.RemoveNode => Drain() && Stop() && At(Phase.Middle) && Remove(),
         Work.ReplaceNode => Drain() && Stop() && Remove()
-            && terminal.Add(world.Machines[^1], isArbiter: false) && At(Phase.Middle) && Boot(world.Machines[^1]),
+            && terminal.Add(world.Machines[^1], isArbiter: false) && At(Phase.Middle) && Install(world.Machines[^1]),
         Work.Votes => SetVotes(2) && At(Phase.Middle) && SetVotes(1),
         Work.Settings => ChangeSettings(),
         Work.Devices => terminal.DefineDevice(worked, address: "second"),
@@ -186,6 +189,14 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
         // One of two nodes is back only when it has its vote.
         return !machine.IsBroken && terminal.Until(() => machine.Daemon is { Core: { Incarnation.Value: > 0 } core }
             && (cell.Shape != Shape.Two || (core.State.Configuration is { IsJoint: false } all && all.IsVoter(machine.Id))));
+    }
+
+    /// <summary>Two voters survive no failure, so the seed puts the end of the work on either side of the third vote.</summary>
+    private bool Install(Machine machine)
+    {
+        bool isThird = cell is { Work: Work.ReplaceNode, Machines: 3 };
+        EndsBeforePromotion = isThird && cell.Phase == Phase.End && _random.Chance(0.25);
+        return Boot(machine) && (!isThird || EndsBeforePromotion || terminal.Until(() => terminal.Votes(machine), seconds: 5));
     }
 
     private bool Restart()

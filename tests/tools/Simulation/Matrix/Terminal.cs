@@ -44,6 +44,8 @@ internal sealed class Terminal(World world)
     /// <summary>The last answer, if there was one.</summary>
     public CommandOutcome? Outcome { get; private set; }
 
+    public bool Votes(Machine machine) => State.Configuration is { IsJoint: false } all && all.IsVoter(machine.Id);
+
     public void Wait(double seconds) => Until(static () => false, seconds);
 
     public bool Until(Func<bool> isSo, double seconds = Patience)

@@ -17,4 +17,10 @@ public enum Excuse
 
     /// <summary>Two nodes that are equally fit to go on can't tell whose link is broken.</summary>
     TwoNodeRace,
+
+    /// <summary>A machine lost power before its redefined fence device could report it as on.</summary>
+    UnprovenDevice,
+
+    /// <summary>Below feature level 13, no witness counts in the choice between two ends of a lock link.</summary>
+    OldLevel,
 }

@@ -27,7 +27,7 @@ public sealed record MachineObservation(string Name)
     /// <summary>The operator has put it into maintenance.</summary>
     public bool IsInMaintenance { get; init; }
 
-    /// <summary>It is new, and has never joined.</summary>
+    /// <summary>It is new, and has never joined, or the fault struck between its join and its promotion.</summary>
     public bool HasNoVote { get; init; }
 
     /// <summary>The votes that the operator has given it.</summary>
@@ -35,6 +35,9 @@ public sealed record MachineObservation(string Name)
 
     /// <summary>It has booted since the fault struck, here or elsewhere.</summary>
     public bool HasBootedSinceFault { get; init; }
+
+    /// <summary>The operator has pointed its fence device at another address, where it was never seen on.</summary>
+    public bool HasUnprovenDevice { get; init; }
 
     /// <summary>The operator has asked for it to be fenced.</summary>
     public bool IsFenceRequested { get; init; }

@@ -7,6 +7,9 @@ public sealed record Observation(IReadOnlyList<MachineObservation> Machines)
     /// <summary>The cluster was set up in two-node mode, and has two machines.</summary>
     public bool IsTwoNode { get; init; }
 
+    /// <summary>An upgrade is half done, so the rules of feature level 12 still hold.</summary>
+    public bool IsAtOldLevel { get; init; }
+
     /// <summary>The operator has shut the cluster down, so that nothing has to work.</summary>
     public bool IsShutDown { get; init; }
 

@@ -32,11 +32,14 @@ public static class Oracle
             all = [.. all.Select(each => each with { Fault = FaultKind.Cut, FaultLasts = each.WasPoweredOff })];
         }
 
-        Excuse? outage = Outage(all, seen.IsTwoNode);
+        bool isUnproven = all.Any(each => each is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, WasPoweredOff: false });
+        Excuse? outage = Outage(all, seen.IsTwoNode) ?? (isUnproven ? Excuse.UnprovenDevice : null);
         Excuse? wait = all.Select(Wait).FirstOrDefault(excuse => excuse is not null);
-        bool isTied = all.Count(each => !each.IsAbsent) == 2
-            && all.Any(each => each is { Fault: FaultKind.BlockedLockPort, FaultLasts: true, TakesLocks: true });
-        Excuse? tie = isTied ? Excuse.TwoNodeRace : null;
+        bool hasBrokenEndWon = all.Any(each => each is { Fault: FaultKind.BlockedLockPort, FaultLasts: true, TakesLocks: true });
+        Excuse? tie = !hasBrokenEndWon ? null
+            : all.Count(each => !each.IsAbsent) == 2 ? Excuse.TwoNodeRace
+            : seen.IsAtOldLevel ? Excuse.OldLevel
+            : null;
         MachineObservation[] workers = [.. all.Where(each => each.IsOnDuty && each.IsSound)];
         bool hasLockers = workers.Any(each => !each.IsLockdStopped);
         bool isServed = all.Any(each => each.RunsService);
