@@ -3,7 +3,7 @@ using Cluster.Membership;
 
 namespace Cluster.Api.Planning.Supervision;
 
-/// <summary>When a holder without a supervisor is worth a fence: its service is down, and would then run elsewhere (L8).</summary>
+/// <summary>When a holder without a supervisor is worth a fence: its service is stuck, and could run elsewhere (L8).</summary>
 public static class AbandonedServices
 {
     /// <summary>The time that the unfinished start or stop could have taken; null if the holder is not to be fenced.</summary>

@@ -33,6 +33,7 @@ public sealed class MatrixTests
     [InlineData("three/drill/power-loss/bystander-of-leader/middle/passing", "7")]
     [InlineData("five/drill/one-way-cut/leader/middle/permanent", "23")]
     [InlineData("two-and-arbiter/reboot/blocked-lock-port/bystander-of-leader/middle/permanent", "23")]
+    [InlineData("three/reboot/blocked-lock-port/bystander-of-leader/middle/permanent", "31")]
     [InlineData("two-and-arbiter/move/supervisor-death/worked/start/permanent", "23")]
     [InlineData("three/replace-node/cut/bystander/end/permanent", "23")]
     [InlineData("three/devices/blackout/worked/before/permanent", "23")]

@@ -68,7 +68,7 @@ internal sealed class CutRules(
             && nodes[new NodeId(report.To)] is { IsSuspect: false, IsRestarting: false }
             && CutSides.ServedAlone(groups.All, refused[0]) is { Count: > 0 } lost)
         {
-            refused.ForEach(cut => cuts.Reverse(cut, lost.Select(group => group.Name)));
+            missed.ForEach(cut => cuts.Reverse(cut, lost.ConvertAll(group => group.Name)));
             foreach (GroupRecord group in lost)
             {
                 GroupMemberRecord only = group.Members.Single();

@@ -45,12 +45,14 @@ internal sealed class CutTable(StateContext context, NodeTable nodes, GroupTable
         return context.Accepted();
     }
 
-    /// <summary>The lock manager that a joiner could not reach has given way in these groups.</summary>
-    public void Reverse(MemberCut cut, IEnumerable<string> lost)
+    /// <summary>The lock manager that the cut leads to has given way in these groups, even if it had won them before.</summary>
+    public void Reverse(MemberCut cut, List<string> lost)
     {
         _cuts.Remove(cut);
+        _cuts.RemoveAll(back =>
+            (back.From, back.To, back.Loser) == (cut.To, cut.From, cut.From) && back.Groups.All(lost.Contains));
         MemberCut reversed = FindOrAdd(cut.From, cut.To, cut.Endpoint, loser: cut.To);
-        reversed.Groups.AddRange([.. lost.Except(reversed.Groups)]);
+        reversed.Groups.AddRange(lost.FindAll(group => !reversed.Groups.Contains(group)));
     }
 
     public CommandOutcome? Refuse(GroupJoin join) =>
