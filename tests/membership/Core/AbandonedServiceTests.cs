@@ -1,7 +1,6 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Consensus;
-using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests;
 

@@ -161,7 +161,7 @@ internal sealed class CellRun
             IsInMaintenance = isWorked && node.IsMaintained,
             HasNoVote = machine == _world.Machines[^1]
                 && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
-            HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.Count == 0,
+            HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.All(each => each.IsOfFile),
             Votes = _cell.Work == Work.Votes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
             HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt,
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,
