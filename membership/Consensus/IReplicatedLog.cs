@@ -183,10 +183,21 @@ public interface IReplicatedLog
         Invariant.Check(standoff == default, "only an engine with two-node mode is asked to note a fence race");
 
     /// <summary>
+    /// The owner vouches that this log holds all that was committed when this process started, and that the other of two
+    /// voters will not continue alone on earlier evidence. This node is then <see cref="ReplicatedLogStatus.IsInStep"/>.
+    /// </summary>
+    /// <param name="commit">An index that is known to be committed.</param>
+    /// <param name="now">The time of the call.</param>
+    void ContinueInStep(LogIndex commit, MonotonicTime now)
+    {
+    }
+
+    /// <summary>
     /// Goes on without the other of two voters. The owner vouches that the other was stopped, proven, after the intent
     /// (<see cref="NoteStandoff"/>) had become durable in this life: switched off, or its process ended. That it has been started again since does no
     /// harm. This node takes a new term, leads once its vote in it is on disk, and begins the term with a configuration in which it is the only
     /// voter and the other a learner; it has gone on when <see cref="ReplicatedLogStatus.BarrierCommitted"/> is true in that term.
+    /// The owner may instead vouch that the other's owner will not make this call before it has learnt of that configuration.
     /// </summary>
     /// <param name="stopped">The other voter.</param>
     /// <param name="now">The time of the call.</param>

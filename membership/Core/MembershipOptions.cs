@@ -59,6 +59,9 @@ public sealed record MembershipOptions
     /// </summary>
     public Incarnation Resumes { get; init; }
 
+    /// <summary>What the last daemon left at its exit. The shell vouches that no daemon has run since.</summary>
+    public RestartPoint? RestartPoint { get; init; }
+
     /// <summary>The machine's UUID and serial numbers. A new boot ends a former incarnation only if it is on the same machine.</summary>
     public IReadOnlyList<string> Identities { get; init; } = [];
 

@@ -23,6 +23,7 @@ internal static class NodeFactory
     /// <param name="wallClockMs">Unix milliseconds.</param>
     /// <param name="inbox">Of the loop that will run the node.</param>
     /// <param name="resumes">See <see cref="MembershipOptions.Resumes"/>.</param>
+    /// <param name="point">See <see cref="MembershipOptions.RestartPoint"/>.</param>
     public static ClusterNode Make(
         NodeRuntimeOptions options,
         IReadOnlyList<ConfiguredNode> founders,
@@ -32,7 +33,8 @@ internal static class NodeFactory
         MonotonicTime now,
         long wallClockMs,
         Inbox inbox,
-        Incarnation resumes = default)
+        Incarnation resumes = default,
+        RestartPoint? point = null)
     {
         MembershipTiming timing = stored.Timing;
         var raft = new RaftOptions
@@ -65,6 +67,7 @@ internal static class NodeFactory
             ReleaseWait = options.ReleaseWait,
             Nonce = nonce,
             Resumes = resumes,
+            RestartPoint = point,
             BootId = BootIdOf(options),
             Identities = options.Identities,
             Timing = options.Timing,

@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
@@ -66,6 +67,7 @@ public sealed partial class NodeRuntime
     private async Task EndAsync()
     {
         _loop.Stop(new RuntimeStoppedException());
+        _memberships.Leave(Volatile.Read(ref _failed) == 0 ? _loop.Node.RestartPointAt(BootTime.Now) : null);
         if (_loop.Node.Log is IAsyncDisposable engine)
         {
             await engine.DisposeAsync().ConfigureAwait(false);

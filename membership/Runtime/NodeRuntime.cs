@@ -110,7 +110,8 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _memberships = new MembershipFile(options.DataDirectory, NodeFactory.BootIdOf(options), _logger);
             Incarnation resumes = _memberships.TakeOver(keepsEnded: options.HandsOver);
             ClusterNode node = NodeFactory.Make(
-                options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox, resumes);
+                options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox,
+                resumes, _memberships.Point);
             if (node.IsResuming)
             {
                 // Before any client is welcomed, and before a watchdog follows this node.

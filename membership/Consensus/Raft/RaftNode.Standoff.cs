@@ -27,6 +27,9 @@ two leaders (S1, election safety, S2); A goes alone, B was stopped:
 5. A keeps its patience: it stands only when what it promised B has run out. Others may still count on what B told in that time.
 6. The term is new, and A's vote in it is on disk before A leads. B led no later term than A's: that took A's vote.
 7. The entry with which A begins replaces C, or follows it if C stays in its log uncommitted: it is decided by A alone in any case, and A is in every half of C.
+
+The owner may establish 2 and 3 in other ways, which docs/internals/membership.md argues: A is also in step after its own join or
+a restart in place, and a B in maintenance closes its own way alone, so that it need not be stopped.
 */
 public sealed partial class RaftNode
 {
@@ -51,6 +54,18 @@ public sealed partial class RaftNode
         if (_beginning == LogBeginning.Begun && (standoff != _standoff || !standoff.IsNone))
         {
             WriteStandoff(standoff);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void ContinueInStep(LogIndex commit, MonotonicTime now)
+    {
+        Observe(now);
+        if (!_isInStep && !_isNewcomer && !_rollback.IsRolledBack && commit <= _log.LastIndex)
+        {
+            _isInStep = true;
+            Received(commit);
+            AdvanceFollowerCommit(commit);
         }
     }
 

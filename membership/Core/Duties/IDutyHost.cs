@@ -10,6 +10,9 @@ internal interface IDutyHost
 
     Incarnation Incarnation { get; }
 
+    /// <summary>The present incarnation, or the one that is being resumed.</summary>
+    Incarnation LocalIncarnation => Incarnation;
+
     /// <summary>What the state knows of this node while it is a member; null otherwise.</summary>
     NodeRecord? Member { get; }
 

@@ -5,9 +5,9 @@ namespace Cluster.Membership;
 
 /// <summary>
 /// Confirms this node's pending maintenance once its silence would block only its own locks (L7): its lock summaries are
-/// committed and, as one of two nodes, it has given up its vote.
+/// committed and, as one of two nodes, its peer can continue without its vote.
 /// </summary>
-internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members) : IDuty
+internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members, DutyLog log) : IDuty
 {
     // A member that still runs after this time, and has sent no summary, publishes none.
     private static readonly TimeSpan s_publishing = TimeSpan.FromSeconds(1);
@@ -17,6 +17,7 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
 
     private MonotonicTime? _since;
     private MonotonicTime? _departedAt;
+    private (Term Term, MonotonicTime Since)? _following;
     private ulong _newest;
     private ulong _request;
 
@@ -31,11 +32,12 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
     {
         if (host.Member is not { IsMaintenancePending: true } own || !host.IsQuorate(now))
         {
-            (_since, _departedAt) = (null, null);
+            (_since, _departedAt, _following) = (null, null, null);
             return;
         }
 
-        if (AreGroupsReady(own, now) && _request == 0 && !host.HasRequests && !OwesVote(own))
+        _following = _following?.Term == log.Status.Term ? _following : (log.Status.Term, now);
+        if (AreGroupsReady(own, now) && _request == 0 && !host.HasRequests && !OwesVote(own, host.LeaderSpokeAt))
         {
             NodeConfigure confirmed =
                 new() { Node = own.Id.Value, Who = FenceOperation.ByCluster, Maintenance = true, BasedOn = own.Version };
@@ -59,9 +61,10 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
                 || members.HasReported(each.Member.Id, since + s_publishing));
     }
 
-    private bool OwesVote(NodeRecord own) =>
+    /// <summary>A drained node gives its vote up. Any other must have answered heartbeats of its worker.</summary>
+    private bool OwesVote(NodeRecord own, MonotonicTime leaderSpokeAt) =>
         state.Settings.Values.Quorum.TwoNode
         && (state.Configuration.IsJoint
-            || state.FindNode(state.Configuration.PartnerOf(own.Id))
-                is { Intent: NodeIntent.Serve, State: NodeLifeState.Up, IsArbiter: false });
+            || (PairMaintenance.WorkerFor(own.Id, state) is not null
+                && (own.IsDraining || leaderSpokeAt < _following?.Since + state.Settings.Values.Timing.ElectionTimeoutMax)));
 }

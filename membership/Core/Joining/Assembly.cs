@@ -232,7 +232,7 @@ internal sealed class Assembly(
     private bool IsExpected(NodeRecord node) => !node.IsLost && node.State switch
     {
         NodeLifeState.Up => !(node.IsSpared && settings.Values.Quorum.TwoNode && state.FeatureLevel >= FeatureLevels.Intent
-            && !state.Configuration.IsVoter(node.Id)),
+            && state.Configuration.Voters.Length == 1 && !state.Configuration.IsVoter(node.Id)),
         NodeLifeState.Down => !node.IsMaintained,
         NodeLifeState.Absent => node.IsFounder,
         _ => false,

@@ -45,6 +45,7 @@ public sealed partial class ClusterNode
         {
             Effects.Messages.Clear();
             Effects.RaftMessages.Clear();
+            Effects.StallMessages.Clear();
         }
     }
 
@@ -96,11 +97,13 @@ public sealed partial class ClusterNode
             foreach (LogEntry entry in effects.Committed)
             {
                 Apply(entry, now);
+                _maintenance.Applied(entry.Term);
             }
 
             foreach (ReadResult read in effects.Reads)
             {
                 _assemblyNews.Take(read);
+                _maintenance.Take(read);
                 _reads.Take(read);
             }
 

@@ -47,13 +47,13 @@ public sealed partial class ClusterNode
     public SilenceAllowance AllowanceOf(NodeRecord node) => _detector.AllowanceOf(node);
 
     /// <summary>In two-node mode: what this node waits for to go on without its silent peer, in words; empty while it has quorum.</summary>
-    public string StandoffState(MonotonicTime now) => _standoff.Describe(now, Incarnation);
+    public string StandoffState(MonotonicTime now) => _standoff.Describe(now, LocalIncarnation);
 
     /// <summary>In two-node mode without quorum: the peer's name, if <see cref="ConfirmPeer"/> is a way out. Otherwise null.</summary>
-    public string? ConfirmablePeer(MonotonicTime now) => _standoff.Confirmable(Incarnation, now)?.Name;
+    public string? ConfirmablePeer(MonotonicTime now) => _standoff.Confirmable(LocalIncarnation, now)?.Name;
 
     /// <summary>In two-node mode with a tolerance: the peer while it is silent. Otherwise null.</summary>
-    public SilentPeer? SilentPeer(MonotonicTime now) => _standoff.Awaited(now, Incarnation);
+    public SilentPeer? SilentPeer(MonotonicTime now) => _standoff.Awaited(now, LocalIncarnation);
 
     /// <summary>
     /// In two-node mode: takes a human's word that the silent peer is stopped, upon which this node goes on alone. Without quorum the word can't be committed first; it
@@ -71,7 +71,8 @@ public sealed partial class ClusterNode
     public string? ConfirmPeer(NodeId node, Incarnation life, string who, string note, MonotonicTime now, bool isDry = false)
     {
         Begin(now);
-        string? answer = _standoff.Confirm(node, life, new HumanWord(who, note), Incarnation, now, Effects.FenceCancels, isDry);
+        string? answer =
+            _standoff.Confirm(node, life, new HumanWord(who, note), LocalIncarnation, now, Effects.FenceCancels, isDry);
         Advance(now);
         return answer;
     }

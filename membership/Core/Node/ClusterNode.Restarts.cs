@@ -5,6 +5,8 @@ namespace Cluster.Membership;
 /// <content>A restart of the daemon that keeps the incarnation (docs/decisions/0013-a-restart-is-a-pause.md).</content>
 public sealed partial class ClusterNode
 {
+    private (LogIndex Commit, MonotonicTime At)? _continuation;
+
     /// <summary>Whether the log has yet to decide on <see cref="MembershipOptions.Resumes"/>. Joins must wait then.</summary>
     public bool IsResuming => _resumer.Pending != Incarnation.None;
 
@@ -26,4 +28,36 @@ public sealed partial class ClusterNode
     /// <param name="grace">That of a restart which is not being prepared yet.</param>
     public RestartProgress RestartProgressAt(MonotonicTime now, TimeSpan grace = default) =>
         _restart.ProgressAt(now, _isMember ? Own : null, grace);
+
+    /// <summary>What the next daemon needs if the other of two nodes fails meanwhile. No input may follow this call.</summary>
+    public RestartPoint? RestartPointAt(MonotonicTime now) =>
+        _isMember && Own is { IsRestarting: true } own && _standoff.HoldsAllCommits(Incarnation)
+            ? new RestartPoint(Log.Status.Term, Log.Status.LastIndex, State.AppliedIndex, now + own.RestartGrace)
+            : null;
+
+    private void TakeRestartPoint(MonotonicTime now)
+    {
+        if (IsResuming && _options.RestartPoint is { } point && now < point.ValidUntil
+            && (point.Term, point.LastIndex) == (Log.Status.Term, Log.Status.LastIndex) && point.CommitIndex <= point.LastIndex)
+        {
+            _continuation = (point.CommitIndex, now + _settings.Timing.LeaseBound);
+        }
+    }
+
+    /// <summary>For one of two nodes whose peer fails before it has confirmed that this process holds all commits.</summary>
+    private void ContinueInStep(MonotonicTime now)
+    {
+        // This process proposed its join, so all that was committed before it started precedes that entry.
+        if (_isMember && _settings.Values.Quorum.TwoNode && !Log.Status.IsInStep)
+        {
+            Log.ContinueInStep(State.AppliedIndex, now);
+        }
+
+        if (_continuation is var (commit, at) && now >= at)
+        {
+            _continuation = null;
+            Log.ContinueInStep(commit, now);
+            _standoff.MetBefore(Log.Configuration.PartnerOf(_options.Self), now);
+        }
+    }
 }

@@ -27,6 +27,7 @@ public sealed partial class ClusterNode
     private readonly Detector _detector;
     private readonly KubeletWatch _kubelets;
     private readonly KubeletWatch _peerKubelet;
+    private readonly PairMaintenance _maintenance;
     private readonly TwoNodeStandoff _standoff;
     private readonly FenceSupervisor _supervisor;
     private readonly MemberWatch _members;
@@ -115,9 +116,10 @@ public sealed partial class ClusterNode
         _lateSwitchOffs = new LateSwitchOffs(State, planner);
         _workloads = new WorkloadSteward(options, State);
         PeerSilence silence = new(options.Self, _settings, State, _dutyLog, _contacts);
+        _maintenance = new PairMaintenance(options.Self, _settings, State, _dutyLog, _reads, _grantor, now);
         _standoff = new TwoNodeStandoff(
             options, _settings, State, _dutyLog, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels,
-            silence, new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet, shutdown);
+            silence, new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet, shutdown, _maintenance);
         QuorumGuard guard = new(_dutyLog, _settings, State);
         _supervisor = new FenceSupervisor(
             options.Self, options, _settings, State, _dutyLog, _grantor, _assembly, _standoff, planner, guard, _kubelets,
@@ -165,6 +167,7 @@ public sealed partial class ClusterNode
             _stop,
             _orders,
             shutdown,
+            _maintenance,
             _standoff,
             _inquiry,
             new CopyWatch(_settings, State, _dutyLog, _contacts, _grantor),
@@ -175,7 +178,7 @@ public sealed partial class ClusterNode
             new DeferralWatch(State, _dutyLog, _grantor),
             new HungDiskWatch(State, penalties, _grantor),
             new AbandonedServiceWatch(options, State, penalties, _grantor),
-            new MaintenanceSteward(State, _members),
+            new MaintenanceSteward(State, _members, _dutyLog),
             new EmptyGroupWatch(State, _dutyLog, _grantor),
             new BurstWatch(State, _dutyLog, _grantor),
             new SetAsideWatch(State, _settings, _dutyLog, _grantor),
@@ -200,6 +203,7 @@ public sealed partial class ClusterNode
 
         // An engine that starts from a snapshot hands it out at once: a state that does not fit this configuration or this build stops the start.
         Drain(now);
+        TakeRestartPoint(now);
         if (EngineRules.RefusalOf(State, _settings.Values) is { } lack)
         {
             throw new ArgumentException(lack);
@@ -277,6 +281,7 @@ public sealed partial class ClusterNode
         _dutyLog.WallClockMs = wallClockMs;
         Begin(now);
         Log.Tick(now);
+        ContinueInStep(now);
         if (!TickAtRest(now))
         {
             TickAllDuties(now);

@@ -31,7 +31,7 @@ public enum RestartMutations
     /// <summary>Take the vote of a drained node of three that has left (breaks L7).</summary>
     TakeRebootingVote = 1 << 7,
 
-    /// <summary>Let one of two nodes vote during its maintenance (breaks L7).</summary>
+    /// <summary>Wait for the vote of one of two nodes that is silent in maintenance (breaks L7).</summary>
     KeepMaintainedVote = 1 << 8,
 
     /// <summary>Let a majority of the voters restart at once (breaks L7).</summary>
@@ -45,6 +45,9 @@ public enum RestartMutations
 
     /// <summary>Let a node in maintenance fence a peer that may be running (breaks L7).</summary>
     FenceFromMaintenance = 1 << 12,
+
+    /// <summary>Let a node in maintenance take over from a peer that may have continued alone (breaks S1).</summary>
+    TakeOverLate = 1 << 16,
 
     /// <summary>Exit after leaving, although members need the vote (breaks L3).</summary>
     ExitWithVote = 1 << 20,

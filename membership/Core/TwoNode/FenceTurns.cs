@@ -18,6 +18,8 @@ namespace Cluster.Membership;
 /// gives both nodes about the same debt, so they take turns by its amount instead of by time.</para>
 /// <para>6. <em>A drained node</em> that is favoured adds 2 d, so that the node with the work comes first. The peer's turn does
 /// not move, since it may not know of the drain yet. The drained node takes no turn by rule 5.</para>
+/// <para>7. <em>A daemon that has yet to resume</em> can't tell when its peer began to count. It comes d after the latest turn
+/// that the peer may have.</para>
 /// </remarks>
 internal sealed class FenceTurns(MembershipOptions options, SettingsInForce settings, ClusterState state, PeerSilence silence)
 {
@@ -32,6 +34,8 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
     /// <summary>Whether either of the two may wait for more than the lease.</summary>
     public bool HasTolerance => _applied > TimeSpan.Zero || _doubt is not null;
+
+    public bool IsResuming { get; set; }
 
     private TimeSpan Delay => settings.Values.Quorum.TwoNodeDelay;
 
@@ -110,13 +114,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
             yields = false;
         }
 
-        TimeSpan turn = !isFirst ? Delay : yields ? 2 * Delay : TimeSpan.Zero;
-        if (yields && settings.Timing.LeaseBound > Delay / 2)
-        {
-            // The peer of a deaf node begins to count a lease later, when that node falls silent.
-            turn += RoundUp(settings.Timing.LeaseBound);
-        }
-
+        TimeSpan turn = Turn(isFirst, yields);
         TimeSpan last = _doubt is { } doubt ? RoundUp(doubt.Longest + (2 * Delay)) : _applied + (2 * Delay);
         AllowanceKind allowance = SilenceAllowance.Of(peer, state, settings.Timing.Tolerance).Kind;
         bool isWanted = allowance == AllowanceKind.Fence;
@@ -124,6 +122,11 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.IgnoreGrace))
         {
             isRestarting = false;
+        }
+
+        if (IsResuming && state.FindNode(options.Self) is { } own)
+        {
+            return Max(Max(own.RestartGrace, peer.RestartGrace), last) + Turn(!isFirst, Yields(peer, own, state)) + Delay;
         }
 
         if (isRestarting || _doubt is not null)
@@ -144,6 +147,14 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
         }
 
         return (isWanted || peer.State != NodeLifeState.Up) && (isFirst || _applied >= 2 * Delay) ? turn : _applied + turn;
+    }
+
+    private TimeSpan Turn(bool isFirst, bool yields)
+    {
+        TimeSpan turn = !isFirst ? Delay : yields ? 2 * Delay : TimeSpan.Zero;
+
+        // The peer of a deaf node begins to count a lease later, when that node falls silent.
+        return yields && settings.Timing.LeaseBound > Delay / 2 ? turn + RoundUp(settings.Timing.LeaseBound) : turn;
     }
 
     private TimeSpan RoundUp(TimeSpan span) => Delay > TimeSpan.Zero ? Math.Ceiling(span / (2 * Delay)) * 2 * Delay : span;

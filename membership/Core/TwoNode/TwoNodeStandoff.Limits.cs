@@ -41,6 +41,11 @@ internal sealed partial class TwoNodeStandoff
             return $"operation {operation!.Id.Value} is held back: {operation.HoldDetail}";
         }
 
+        if (MayBeBehind)
+        {
+            return MayHaveContinued;
+        }
+
         bool givesWay = GivesWay(peer);
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.FenceFromMaintenance))
         {
@@ -80,6 +85,7 @@ internal sealed partial class TwoNodeStandoff
         Opponent(now) is { } peer
         && peer.Id == _peer
         && MayAct(_peer, ownLife)
+        && !MayBeBehind
         && (_word is not null || WhyHeldBack(peer, now).Length == 0);
 
     /// <summary>What was done here is an attempt of an operation that the ledger may still hold back: for a reason that has gone, without a majority to say so.</summary>

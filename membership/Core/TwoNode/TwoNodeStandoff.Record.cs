@@ -21,6 +21,10 @@ internal sealed partial class TwoNodeStandoff
             // Alone, if perhaps not committed yet: what is recorded next stands behind it. Or the machine was switched on again and they have met.
             _phase = Phase.Recording;
         }
+        else if (MayBeBehind)
+        {
+            (_phase, _word) = (Phase.Watching, null);
+        }
         else if (!pair.TryGoAlone(_peer, now, out _trouble) && _heard.GetValueOrDefault(_peer, MonotonicTime.DistantPast) >= _durableAt)
         {
             // It said something between the intent and its end. If it stays silent from now on another round begins, in which the device answers at once.

@@ -6,6 +6,7 @@ namespace Cluster.Membership;
 internal sealed partial class TwoNodeStandoff
 {
     private readonly SortedDictionary<NodeId, MonotonicTime> _heard = [];
+    private readonly HungDiskRetreat _retreat = new(options.Self, state, targetLevels);
     private NodeId _partner;
     private MonotonicTime _pairedAt = MonotonicTime.DistantPast;
     private MonotonicTime _askAgainAt = MonotonicTime.DistantPast;
@@ -25,11 +26,21 @@ internal sealed partial class TwoNodeStandoff
             silence.End(peer, _heard.ContainsKey(node), now);
             inquiry.SilentPeer = NodeId.None;
             kubelet.Forget(node);
+            _hasStoppedInTime = false;
         }
 
         _heard[node] = now;
         _hasSpoken |= node == _peer;
     }
+
+    /// <summary>The daemon that left a <see cref="RestartPoint"/> had heard the peer.</summary>
+    public void MetBefore(NodeId peer, MonotonicTime now) => _heard.TryAdd(peer, now);
+
+    /// <summary>Whether the peer can commit nothing without this node, unless it has this machine stopped.</summary>
+    public bool HoldsAllCommits(Incarnation ownLife) =>
+        Other() is { IsNone: false } peer && MayAct(peer, ownLife) && !maintenance.MayBeLeftBehind;
+
+    bool IDuty.IsIdle => !_retreat.IsSilent;
 
     /// <summary>
     /// Whether an answer without an incarnation ends the peer's silence (L5). A daemon that has restarted after a crash sends
@@ -52,6 +63,7 @@ internal sealed partial class TwoNodeStandoff
     void IDuty.Paused(TimeSpan gap, MonotonicTime now)
     {
         silence.Stalled += gap;
+        _retreat.Paused();
         foreach (NodeId node in _heard.Keys.ToArray())
         {
             _heard[node] = now;
@@ -118,8 +130,16 @@ internal sealed partial class TwoNodeStandoff
         {
             _partner = other;
             _pairedAt = now;
+            _hasStoppedInTime = false;
             silence.Reset(now);
         }
+    }
+
+    /// <summary>While this node sends nothing, the peer's silence does not count.</summary>
+    private void Retreat(LogStall? stall, MonotonicTime now)
+    {
+        _retreat.Tick(_partner, stall, HasQuorum(now), now);
+        _pairedAt = _retreat.IsSilent ? now : _pairedAt;
     }
 
     /// <summary>When no lease that the peer was ever given can still be good, and it has been silent for as long.</summary>

@@ -15,16 +15,20 @@ internal sealed partial class TwoNodeStandoff
             return null;
         }
 
-        bool isSpared = peer.IsSpared || GivesWay(peer) || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
+        bool isSpared = peer.IsSpared || MayBeBehind || GivesWay(peer) || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
         TimeSpan? allowed = !isSpared && MayAct(peer.Id, ownLife) ? Patience(peer) - silence.Since : null;
         return new SilentPeer(peer.Id, now - silence.Since, allowed);
     }
 
-    /// <summary>
-    /// Whether this node sends nothing until it hears its peer again. If it is only deaf, its messages would keep the peer, which
-    /// is to go first, from ever taking its turn (L7).
-    /// </summary>
-    public bool KeepsSilent(MonotonicTime now) =>
+    /// <summary>Whether this node sends nothing, so that its peer continues without it.</summary>
+    public bool KeepsSilent(MonotonicTime now) => _retreat.IsSilent || YieldsTurn(now) || YieldsToWorker(now);
+
+    /// <summary>This has a limit, because two nodes whose states differ may each take the other for the worker.</summary>
+    private bool YieldsToWorker(MonotonicTime now) =>
+        MayBeBehind && HasMet(_partner) && Opponent(now) is not null && now < silence.Since + (3 * maintenance.Wait);
+
+    /// <summary>If this node is only deaf, its messages would keep the peer from ever taking the first turn (L7).</summary>
+    private bool YieldsTurn(MonotonicTime now) =>
         !_partner.IsNone
         && Missed(now) is { Intent: NodeIntent.Serve } peer
         && state.FindNode(options.Self) is { } own

@@ -28,7 +28,7 @@ internal sealed partial class TwoNodeStandoff
     /// <summary>The peer without which a confirmation would let this node continue, once its lease is over; null if there is none.</summary>
     public NodeRecord? Confirmable(Incarnation ownLife, MonotonicTime now) =>
         state.FindNode(Other()) is { State: NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced } peer
-        && !HasQuorum(now) && HasSay(peer.Id) && MayAct(peer.Id, ownLife)
+        && !HasQuorum(now) && HasSay(peer.Id) && MayAct(peer.Id, ownLife) && !MayBeBehind
             ? peer
             : null;
 
@@ -94,6 +94,11 @@ internal sealed partial class TwoNodeStandoff
         if (!HasSay(peer.Id))
         {
             return $"{peer.Name} has a majority of the votes by itself, so it may have committed entries that this node lacks: bring {peer.Name} back";
+        }
+
+        if (MayBeBehind)
+        {
+            return $"{MayHaveContinued}, even if it is off now: bring {peer.Name} back, or see clusterctl status for a recovery";
         }
 
         if (HasMet(peer.Id) && !MayAct(peer.Id, ownLife))

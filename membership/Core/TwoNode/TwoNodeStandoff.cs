@@ -20,6 +20,7 @@ namespace Cluster.Membership;
 /// favoured one is gone or its fencing path is: it takes that second failure, or an agent slower than the delay, for both to act. Where neither agent reached anything before the link healed, it takes both of them
 /// to do so before the first sign of life. <see cref="FenceTurns"/> adds the tolerance to both waits.</para>
 /// <para>4. It goes on alone only with evidence that the peer was stopped after the intent was on disk. That a device's fabric was cut is none: the peer would live on.</para>
+/// <para><see cref="PairMaintenance"/> makes the one exception to 4. A <see cref="RestartPoint"/> carries 1 over.</para>
 /// <para>And not again and again: while as many operations as may have begun to act within the governor's window, or the peer's is held back for its failures, it waits.</para>
 /// </remarks>
 internal sealed partial class TwoNodeStandoff(
@@ -37,7 +38,8 @@ internal sealed partial class TwoNodeStandoff(
     FenceTurns turns,
     PowerInquiry inquiry,
     KubeletWatch kubelet,
-    ShutdownOrder shutdown) : IDuty
+    ShutdownOrder shutdown,
+    PairMaintenance maintenance) : IDuty
 {
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private Phase _phase;
@@ -61,6 +63,7 @@ internal sealed partial class TwoNodeStandoff(
         Ordered,
         Proven,
         Recording,
+        LeavingBehind,
     }
 
     /// <summary>What is going on, for people; empty when nothing is.</summary>
@@ -82,6 +85,9 @@ internal sealed partial class TwoNodeStandoff(
             _ when Opponent(now) is { } peer => Waiting(peer, now),
             _ when Other() is { IsNone: false } other && !HasSay(other) && !HasQuorum(now) =>
                 $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: it has a majority of the votes by itself, so nothing is committed without it",
+            _ when maintenance.MayLeaveBehind && !HasQuorum(now) =>
+                $"{state.FindNode(Other())?.Name} to come back: it is in maintenance, "
+                + $"and this node continues alone after {maintenance.Wait.TotalSeconds:0} s of silence",
             _ when Missed(now) is { IsSpared: true } peer =>
                 $"{peer.Name} to come back: it is in maintenance; bring it back, or make sure that it is off and confirm that",
             _ => "",
@@ -102,6 +108,7 @@ internal sealed partial class TwoNodeStandoff(
         && HasSay(peer)
         && state.FeatureLevel >= FeatureLevels.Membership
         && HasMet(peer)
+        && !MayBeBehind
         && (ownLife == Incarnation.None || state.IsAssembled(ownLife))
         && targetLevels.Of(peer).Count > 0;
 
@@ -143,16 +150,29 @@ internal sealed partial class TwoNodeStandoff(
 
     public void Tick(IDutyHost host, MonotonicTime now)
     {
-        Incarnation ownLife = host.Incarnation;
+        Incarnation ownLife = host.LocalIncarnation;
         NotePair(now);
+        Retreat(host.Stall, now);
+        turns.IsResuming = host.IsResuming;
         _hasNoticedRestart = _hasNoticedRestart && !HasQuorum(now);
         turns.NoticeSettings(log.Status.IsLeader, log.Status.IsLeader ? log.Status.ConfirmedAt : holder.GrantedAsOf, now);
         silence.Record(HasQuorum(now), now, host.Submit);
-        inquiry.SilentPeer = turns.HasTolerance && Opponent(now) is { } peer && MayAct(peer.Id, ownLife) ? peer.Id : NodeId.None;
+        inquiry.SilentPeer = Opponent(now) is { } peer && MayAct(peer.Id, ownLife)
+            && (turns.HasTolerance || state.FindNode(options.Self) is { IsMaintained: true })
+                ? peer.Id
+                : NodeId.None;
+        _hasStoppedInTime |= inquiry.PeerSign is not null && maintenance.IsInTime(now);
         AskKubelet(now);
         _window.Tick(now);
         switch (_phase)
         {
+            case Phase.Watching when Outwaited(now, ownLife) is { } absent:
+                Note(absent, now);
+                _phase = Phase.LeavingBehind;
+                break;
+            case Phase.LeavingBehind:
+                LeaveBehind(now, ownLife);
+                break;
             case Phase.Watching:
                 Watch(now, ownLife);
                 break;
@@ -178,7 +198,7 @@ internal sealed partial class TwoNodeStandoff(
             case Phase.Proven:
                 GoAlone(now);
                 break;
-            case Phase.Recording:
+            case Phase.Recording when !host.IsResuming || Opponent(now) is not null:
                 Record(now, ownLife);
                 break;
             default:
@@ -291,7 +311,8 @@ internal sealed partial class TwoNodeStandoff(
         string none = targetLevels.Of(peer.Id).Count == 0
             ? "no fencing level is configured for it"
             : "its fencing levels only cut it off, which does not prove that it is stopped";
-        string why = LevelsOf(peer.Id).Count == 0 ? $"{none}; bring it back, or make sure that it is off and confirm that"
+        string why = MayBeBehind ? $"{MayHaveContinued}; bring it back, by a power cycle if it hangs"
+            : LevelsOf(peer.Id).Count == 0 ? $"{none}; bring it back, or make sure that it is off and confirm that"
             : _trouble.Length > 0 ? $"{_trouble}; bring it back, or make sure that it is off and confirm that"
             : WhyHeldBack(peer, now) is { Length: > 0 } held ? $"{held}; bring it back, or make sure that it is off and confirm that"
             : peer.IsRestarting && now < Patience(peer) ? "its daemon is restarting"
@@ -299,7 +320,7 @@ internal sealed partial class TwoNodeStandoff(
                 ? $"it is fenced after {(Patience(peer) - silence.Since).TotalSeconds:0} s of silence, or once it is reported off"
             : now < Patience(peer) + Delay(peer) ? "the other node is favoured and may fence first"
             : "fencing is about to start";
-        return $"{peer.Name} to come back or to be proven off: {why}";
+        return $"{peer.Name} to come back{(MayBeBehind ? "" : " or to be proven off")}: {why}";
     }
 
     private void Order(IDutyHost host, MonotonicTime now)

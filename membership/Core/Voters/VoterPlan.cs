@@ -210,7 +210,7 @@ internal sealed record VoterPlan(
         return GoesOn(change) ? change : null;
     }
 
-    /// <summary>One of two nodes in maintenance must not be fenced, so its silence stops the other while it votes.</summary>
+    /// <summary>One of two nodes that is set aside can take over no work, and its silence would pause the other.</summary>
     private ConfigurationChange? Maintenance()
     {
         foreach (NodeId voter in InForce.Voters)
@@ -227,7 +227,7 @@ internal sealed record VoterPlan(
         return null;
     }
 
-    /// <summary>Whether a node lets its partner vote alone. An older leader would promote it unless drained.</summary>
+    /// <summary>Whether a node lets its partner vote alone.</summary>
     private bool LeavesVoteTo(NodeRecord node, NodeId partner)
     {
         if (Mutants.IsOn(State.RestartMutations, RestartMutations.KeepMaintainedVote))
@@ -236,8 +236,7 @@ internal sealed record VoterPlan(
         }
 
         return Policy.TwoNode
-            && (node.Intent == NodeIntent.SetAside
-                || (node.Intent == NodeIntent.Maintain && State.FeatureLevel >= FeatureLevels.Intent))
+            && node.Intent == NodeIntent.SetAside
             && State.FindNode(partner) is { Intent: NodeIntent.Serve, IsArbiter: false } working
             && State.Shutdown.Stays(partner)
             && State.OpenOperation(partner, working.Incarnation) is null;
@@ -308,8 +307,7 @@ internal sealed record VoterPlan(
     }
 
     private bool CouldVote(NodeRecord node) => node is { State: NodeLifeState.Up, IsDraining: false }
-        && InForce.IsLearner(node.Id) && Answers(node.Id) && IsCaughtUp(node.Id)
-        && !(InForce.Voters.Length == 1 && LeavesVoteTo(node, InForce.Voters[0]));
+        && InForce.IsLearner(node.Id) && Answers(node.Id) && IsCaughtUp(node.Id);
 
     /// <summary>The learner that is to vote next, if any is there.</summary>
     private NodeRecord? Candidate()

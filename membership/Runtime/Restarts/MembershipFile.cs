@@ -40,6 +40,9 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         }
     }
 
+    /// <summary>What <see cref="TakeOver"/> has found, and removed from the file.</summary>
+    public RestartPoint? Point { get; private set; }
+
     /// <summary>Takes over what the former daemon left. To be called once, with the data folder locked.</summary>
     /// <param name="keepsEnded">Whether members count whose process has ended: their holders may wait for a successor.</param>
     /// <returns>The incarnation to resume; none if there is nothing to keep, or it is of another boot or folder.</returns>
@@ -54,9 +57,12 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
                 (_kept.Incarnation, _kept.IsAnnounced) = (found.Incarnation, found.IsAnnounced);
                 _kept.Members.AddRange(found.Members);
                 _kept.Services.AddRange(found.Services);
+                Point = found.Point is { } point
+                    ? new(new(point.Term), new(point.LastIndex), new(point.CommitIndex), new(point.ValidUntilNs))
+                    : null;
             }
 
-            Save();
+            Point = Save() is null ? Point : null;
             return new Incarnation(_kept.Incarnation);
         }
 
@@ -147,6 +153,25 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
             Enter(incarnation);
             _kept.IsAnnounced = isAnnounced;
             return Save();
+        }
+    }
+
+    /// <summary>To be called once the core has stopped, with the data folder still locked.</summary>
+    public void Leave(RestartPoint? point)
+    {
+        lock (_gate)
+        {
+            if (point is not null && _kept.IsAnnounced)
+            {
+                _kept.Point = new KeptPoint
+                {
+                    Term = point.Term.Value,
+                    LastIndex = point.LastIndex.Value,
+                    CommitIndex = point.CommitIndex.Value,
+                    ValidUntilNs = point.ValidUntil.Nanoseconds,
+                };
+                Save();
+            }
         }
     }
 

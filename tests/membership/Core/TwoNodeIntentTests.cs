@@ -26,7 +26,7 @@ public sealed class TwoNodeIntentTests
     [InlineData(2, false)]
     [InlineData(1, true)]
     [InlineData(2, true)]
-    public void The_peer_of_a_node_in_maintenance_keeps_its_lease_and_the_vote_returns_afterwards(int node, bool isDrained)
+    public void The_peer_of_a_node_in_maintenance_goes_on_and_the_vote_returns_afterwards(int node, bool isDrained)
     {
         FencingRig rig = CutAfter(new() { Node = (uint)node, Maintenance = true, Draining = isDrained }, seconds: 3);
         Assert.True(rig[3 - node].Node.LeaseDeadline > rig.Cluster.Now);

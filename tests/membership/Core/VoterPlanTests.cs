@@ -194,19 +194,18 @@ public sealed class VoterPlanTests
     }
 
     [Fact]
-    public void One_of_two_in_maintenance_has_no_vote_until_its_partner_leaves()
+    public void One_of_two_in_maintenance_keeps_its_vote_until_it_is_drained()
     {
         Raise(FeatureLevels.Intent);
         _inForce = new([new(1), new(2)], learners: [new(3)]);
         _policy = _policy with { TwoNode = true };
         _driver.Leave(3);
         _driver.Configure(new NodeConfigure { Node = 2, Maintenance = true });
-        Assert.Equal("Demote #2", Take());
         Assert.Null(Next());
 
-        _driver.Leave(1);
+        _driver.Configure(new NodeConfigure { Node = 2, Draining = true });
 
-        Assert.Equal("Demote #1, Promote #2", Take());
+        Assert.Equal("Demote #2", Take());
     }
 
     [Fact]

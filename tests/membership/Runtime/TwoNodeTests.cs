@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Tests.Support;
@@ -86,6 +87,41 @@ public sealed class TwoNodeTests
         await cluster[2].StartAsync();
         await cluster.WaitUntilUpAsync();
         Assert.All(cluster.Nodes, node => Assert.Empty(node.Driver.Orders));
+    }
+
+    [Tier(Tier.Shipped)]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_the_first_daemon_after_a_restart_in_place_continues_without_the_peer(bool crashes)
+    {
+        await using TestCluster cluster = Pair();
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
+        await cluster.WaitUntilUpAsync();
+        TestNode lives = cluster[1];
+        await Eventually.Holds(
+            async () => await lives.Runtime.PrepareRestartAsync(TimeSpan.FromMinutes(2), isDry: false) is null, "the restart");
+        await lives.KillAsync();
+        await cluster[2].KillAsync();
+
+        await lives.StartDaemonAsync();
+        await Eventually.Holds(async () => await ConfirmAsync(isDry: crashes) is "", "the confirmation to be accepted");
+
+        if (crashes)
+        {
+            await lives.KillAsync();
+            await lives.StartDaemonAsync();
+            await Eventually.Holds(
+                async () => (await ConfirmAsync(isDry: false))?.Contains("newer data", StringComparison.Ordinal) == true,
+                "the refusal");
+        }
+        else
+        {
+            await Eventually.Holds(() => lives.Runtime.LeaseDeadline > BootTime.Now, "the survivor's lease");
+        }
+
+        Task<string?> ConfirmAsync(bool isDry) => lives.Runtime.ReadAsync(
+            (node, now) => node.ConfirmPeer(new(2), Incarnation.None, "ann", "", now, isDry), CancellationToken.None);
     }
 
     [Fact]

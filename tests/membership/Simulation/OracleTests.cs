@@ -38,6 +38,7 @@ public sealed class OracleTests
     public void Of_two_nodes_only_the_one_in_maintenance_may_wait_for_the_other()
     {
         AssertExcused(Excuse.InMaintenance, s_blocked with { IsInMaintenance = true }, s_hung);
+        AssertBreach(Breach.LocksBlocked, s_blocked with { IsInMaintenance = true }, s_hung with { IsOn = false });
         AssertBreach(Breach.LocksBlocked, s_blocked, s_hung with { IsInMaintenance = true });
     }
 

@@ -22,7 +22,8 @@ internal static class QuorumAdvice
         }
 
         all.AddRange(view.Nodes.Where(node => node.Suspect is { Allowance: SuspicionDocument.TwoNode })
-            .Select(peer => SilentPeer(peer, view.Nodes.Any(node => node.Name == view.AnsweredBy && node.Maintenance))));
+            .Select(peer => SilentPeer(
+                peer, view.Nodes.Any(node => node.Name == view.AnsweredBy && node.Maintenance), facts.Quorum)));
         if (quorum.VotersHeldUp is { } reason)
         {
             all.Add(Advice.Serious(
@@ -77,15 +78,16 @@ internal static class QuorumAdvice
     };
 
     /// <summary>Known without quorum, unlike other suspicions. No fence request can be committed then.</summary>
-    private static AttentionDocument SilentPeer(NodeDocument peer, bool isSelfMaintained) => Advice.Warning(
+    private static AttentionDocument SilentPeer(NodeDocument peer, bool isSelfMaintained, QuorumFacts? known) => Advice.Warning(
         AttentionCauses.NodeSuspect,
         peer.Name,
         $"{peer.Name} is suspect",
         peer.Suspect?.WaitMs is { } wait
             ? $"in two-node mode, fencing begins after {SilenceText.Seconds(wait)} of silence"
             : isSelfMaintained ? "this node is in maintenance, so it does not fence a peer that may be running"
+            : peer.Maintenance && known is { Wait.Length: > 0 } ? $"this node waits for {known.Wait}"
             : $"{(peer.Maintenance ? "it is in maintenance" : "this node may not fence it")}, so the wait has no limit",
-        peer is { Suspect.WaitMs: null, Maintenance: false } && !isSelfMaintained
+        peer is { Suspect.WaitMs: null, Maintenance: false } && (!isSelfMaintained || known is { ConfirmablePeer: null })
             ? $"bring {peer.Name} back; to see why this node waits: clusterctl groups"
             : $"it keeps its locks if it returns; to continue alone now, {NodeAdvice.Confirm(peer)}");
 

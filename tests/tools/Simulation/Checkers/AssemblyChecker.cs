@@ -91,11 +91,21 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
                 _nodes[node] = _nodes[node] with { Maintained = clusterEvent.NodeChanged.Maintenance };
                 break;
             case ClusterEvent.KindOneofCase.VotersChanged:
-                _learners = [.. clusterEvent.VotersChanged.Learners];
+                NoteVoters(at, clusterEvent.VotersChanged);
                 break;
             case ClusterEvent.KindOneofCase.ClusterAssembled:
                 Check(clusterEvent.ClusterAssembled, clusterEvent.AtUnixMs);
                 break;
+        }
+    }
+
+    private void NoteVoters(Daemon at, VotersChangedEvent changed)
+    {
+        _learners = changed.Voters.Count == 1 ? [.. changed.Learners] : [];
+        if (at is { IsRestartedInPlace: true, Leads: true, Core.IsResuming: true } && changed.Outgoing.Count == 0)
+        {
+            // It has won a fence race, so its peer is accounted for. StandoffChecker sees to it that the peer was stopped.
+            _launches.AddRange(_learners.Select(node => (node, _beginningsMs[^1])));
         }
     }
 

@@ -8,10 +8,12 @@ namespace Cluster.Simulation.Checkers;
 /// <summary>
 /// Two-node mode: one of two voters has the other switched off only if it has met it since it started, goes on alone only when the other was really
 /// stopped after that was ordered, and where failures come one at a time never are both switched off by each other.
+/// A restart in place is no new start. A node in maintenance may lose its vote unstopped, and S1 shows that it loses no entry.
 /// </summary>
 internal sealed class StandoffChecker(World world) : Checker(world)
 {
     private readonly SortedDictionary<string, (bool WasOn, int Boot)> _ordered = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<uint, long> _maintainedUntil = [];
     private SortedSet<uint> _voters = [.. world.Plan.Voters.Select(voter => voter.Value)];
     private bool _wasJoint;
     private (Machine Victim, Machine By)? _newest;
@@ -26,7 +28,7 @@ internal sealed class StandoffChecker(World world) : Checker(world)
             return;
         }
 
-        if (!executor.HasMet(target.Id.Value))
+        if (!executor.HasMet(target.Id.Value) && !executor.IsRestartedInPlace)
         {
             Fail($"{executor.Machine.Name} has {target.Name} switched off from boot: it has not met it since it started");
         }
@@ -52,6 +54,13 @@ internal sealed class StandoffChecker(World world) : Checker(world)
 
     public override void EventSeen(Daemon at, ClusterEvent clusterEvent, bool first)
     {
+        if (first && clusterEvent.NodeChanged is { } node)
+        {
+            // An end that could not be committed before is committed together with the new voters.
+            _maintainedUntil[node.Node] =
+                node.Maintenance ? long.MaxValue : Math.Min(_maintainedUntil.GetValueOrDefault(node.Node), World.Now);
+        }
+
         if (!first || clusterEvent.KindCase != ClusterEvent.KindOneofCase.VotersChanged)
         {
             return;
@@ -64,7 +73,9 @@ internal sealed class StandoffChecker(World world) : Checker(world)
             Machine other = World.MachineOf(_voters.First(voter => voter != changed.Voters[0]));
             bool wasOrdered = _ordered.TryGetValue($"{alone.Name} {other.Name}", out (bool WasOn, int Boot) then);
             bool isOffByWord = !other.IsOn && at.Core.State.FindNode(other.Id) is { } record && World.Checks.Facts.IsConfirmed(record.Incarnation.Value);
-            if (!isOffByWord && (!wasOrdered || (then.WasOn && other.IsOn && other.Boot == then.Boot)))
+            bool isLeftBehind = at.Core.State.FeatureLevel >= FeatureLevels.Intent
+                && _maintainedUntil.GetValueOrDefault(other.Id.Value) >= World.Now;
+            if (!isLeftBehind && !isOffByWord && (!wasOrdered || (then.WasOn && other.IsOn && other.Boot == then.Boot)))
             {
                 Fail($"{alone.Name} goes on alone, but {other.Name} was not stopped since that was ordered");
             }

@@ -9,13 +9,13 @@ namespace Cluster.Simulation.Checkers;
 /// <summary>
 /// Last man standing takes the vote from nobody who was not proven stopped, or left: a voter whose life is up, or down and not fenced, keeps its vote
 /// unless more vote than are wanted, or it asks to be brought in with an empty log.
-/// With failure domains, it may also pass to a learner. In two-node mode, one of two gives it up during its maintenance.
+/// With failure domains, it may also pass to a learner. In two-node mode, one of two gives it up while it is set aside.
 /// </summary>
 internal sealed class VoterChecker(World world) : Checker(world)
 {
     private static readonly long s_onItsWay = SimTime.Seconds(3);
     private readonly SortedDictionary<uint, (bool IsOver, long OverUntil)> _lives = [];
-    private readonly SortedDictionary<uint, long> _maintainedUntil = [];
+    private readonly SortedDictionary<uint, long> _setAsideUntil = [];
     private readonly SortedSet<uint> _removed = [];
     private readonly SortedSet<uint> _withEmptyLog = [];
     private readonly SortedDictionary<(ulong Index, ulong Term), long> _sentAt = [];
@@ -74,12 +74,12 @@ internal sealed class VoterChecker(World world) : Checker(world)
             case ClusterEvent.KindOneofCase.NodeLeft:
                 _lives[clusterEvent.NodeLeft.Node] = (true, 0);
                 break;
-            case ClusterEvent.KindOneofCase.NodeChanged when clusterEvent.NodeChanged.Maintenance:
-                _maintainedUntil[clusterEvent.NodeChanged.Node] = long.MaxValue;
+            case ClusterEvent.KindOneofCase.NodeChanged when clusterEvent.NodeChanged is { Draining: true, Maintenance: true }:
+                _setAsideUntil[clusterEvent.NodeChanged.Node] = long.MaxValue;
                 break;
             case ClusterEvent.KindOneofCase.NodeChanged
-                when _maintainedUntil.TryGetValue(clusterEvent.NodeChanged.Node, out long until):
-                _maintainedUntil[clusterEvent.NodeChanged.Node] = Math.Min(until, World.Now);
+                when _setAsideUntil.TryGetValue(clusterEvent.NodeChanged.Node, out long until):
+                _setAsideUntil[clusterEvent.NodeChanged.Node] = Math.Min(until, World.Now);
                 break;
             case ClusterEvent.KindOneofCase.NodeRemoved:
                 _removed.Add(clusterEvent.NodeRemoved.Node);
@@ -129,6 +129,6 @@ internal sealed class VoterChecker(World world) : Checker(world)
         || World.MachineOf(voter).IsWiped
         || _withEmptyLog.Contains(voter)
         || (World.Plan.Quorum.TwoNode && _voters.Count == 2
-            && _maintainedUntil.TryGetValue(voter, out long until) && begunAt - s_onItsWay < until)
+            && _setAsideUntil.TryGetValue(voter, out long until) && begunAt - s_onItsWay < until)
         || (_lives.TryGetValue(voter, out (bool IsOver, long OverUntil) life) && (life.IsOver || begunAt - life.OverUntil < s_onItsWay));
 }

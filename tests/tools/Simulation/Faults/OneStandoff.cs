@@ -75,17 +75,12 @@ internal sealed class OneStandoff : MembershipFault
     public static bool IsWell(World world) =>
         Victim.Leader(world)?.Daemon is Daemon leader
         && leader.Core.Log.Configuration is { IsJoint: false } configuration
-        && configuration.Voters.Length == (IsOneOfTwoMaintained(world, leader.Core.State) ? 1 : world.Plan.NodeCount)
+        && configuration.Voters.Length == world.Plan.NodeCount
         && !leader.Core.State.Operations.Any(operation => operation.Phase != FencePhase.Closed)
         && world.Members.All(machine => machine.Daemon is { } daemon && daemon.Core.LeaseDeadline > machine.Clock.Now && daemon.Core.State.IsAssembled(daemon.Core.Incarnation))
         && leader.Core.State.Groups.All(group => group.Phase == GroupPhase.Ready)
         && HasItsDevices(world, leader)
         && world.Keeper.AreAllTrusted();
-
-    private static bool IsOneOfTwoMaintained(World world, ClusterState state) =>
-        world.Plan is { Quorum.TwoNode: true, NodeCount: 2 }
-        && state.FeatureLevel >= FeatureLevels.Intent
-        && state.Nodes.Count(node => node.IsMaintained) == 1;
 
     /// <summary>
     /// Whether the operator is done with the fence devices, and with saying which machine counts more: who is in the middle of that has nothing to prove the other off with, or may not know

@@ -29,6 +29,7 @@ internal sealed class Daemon : HostProcess
         _random = random;
         Machine = machine;
         Nonce = nonce;
+        IsRestartedInPlace = resumes != Incarnation.None && machine.Clock.Now < machine.RestartPoint?.ValidUntil;
         _isResuming = resumes != Incarnation.None;
         StoredTiming stored = machine.Timing ??= StoredTiming.Configured(world.Plan.Timing);
         MembershipTiming timing = stored.Timing;
@@ -85,6 +86,7 @@ internal sealed class Daemon : HostProcess
                 KernelMutations = world.Mutant.Kernel,
                 ToleranceMutations = world.Mutant.Tolerance,
                 Resumes = resumes,
+                RestartPoint = machine.RestartPoint,
             },
             new ObservedLog(raft, entry => world.Checks.Committed(this, entry), meta => world.Checks.Restored(this, meta)),
             now,
@@ -100,6 +102,9 @@ internal sealed class Daemon : HostProcess
     public Machine Machine { get; }
 
     public ulong Nonce { get; }
+
+    /// <summary>As one of two voters, it follows an orderly exit on this boot within the announced grace.</summary>
+    public bool IsRestartedInPlace { get; }
 
     public ClusterNode Core { get; }
 

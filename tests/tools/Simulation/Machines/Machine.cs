@@ -89,7 +89,7 @@ internal sealed partial class Machine : Host
         if (bmc.Supply is null || _cut.All(cut => cut))
         {
             WasSwitchedOffDuringWork |= IsOn && _world.Machines.Any(each =>
-                each.Daemon?.Core.State.Nodes.Any(node => node.IsDraining || node.IsMaintained) == true);
+                each.Daemon?.Core.State is { } state && state.Nodes.Any(node => IsWorkedOn(node, state, each)));
             WasSwitchedOffAsOneOfTwo |= _world.Plan.Quorum.TwoNode && Daemon?.Core.State.Voters.Count == 2;
             WasSwitchedOff |= IsOn || _isInFirmware;
             _isInFirmware = false;
@@ -206,6 +206,9 @@ internal sealed partial class Machine : Host
         });
     }
 
+    /// <summary>What the last daemon has left for the next one.</summary>
+    public RestartPoint? RestartPoint { get; set; }
+
     public void StartHolder(string group) => _processes.Add(new ToyLockHolder(_world, this, group, ++_processIds, Random.Next()));
 
     public void Forget(ToyLockHolder holder) => _processes.Remove(holder);
@@ -224,6 +227,12 @@ internal sealed partial class Machine : Host
         return false;
     }
 
+    /// <summary>Whether a node knows of its drain or maintenance, or the operator can have been told that it is done.</summary>
+    private static bool IsWorkedOn(NodeRecord node, ClusterState state, Machine seenBy) => node.Id == seenBy.Id
+        ? node.IsDraining || node.IsMaintained
+        : node is { IsMaintained: true, IsMaintenancePending: false }
+            || (node.IsDraining && !state.Groups.Any(group => group.Members.Any(each => each.Member.Node == node.Id)));
+
     protected override HostProcess Launch(RecoveredLog log)
     {
         Incarnation resumes = _world.Plan.Resumes ? Resumption.LeftBy(_newestOfBoot) : Incarnation.None;
@@ -231,7 +240,7 @@ internal sealed partial class Machine : Host
         {
             IsAnnounced = resumes != Incarnation.None && _newestOfBoot!.IsAnnounced,
         };
-        _newestOfBoot = daemon;
+        (_newestOfBoot, RestartPoint) = (daemon, null);
         Watchdog?.Arm(daemon);
 
         // A client that finds another life of the daemon behind the socket must end its stays, unless that resumes their incarnation.

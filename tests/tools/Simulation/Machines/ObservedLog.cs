@@ -93,6 +93,13 @@ internal sealed class ObservedLog(IReplicatedLog inner, Action<LogEntry> committ
 
     public void NoteStandoff(Standoff standoff, MonotonicTime now) => inner.NoteStandoff(standoff, now);
 
+    public void ContinueInStep(LogIndex commit, MonotonicTime now)
+    {
+        int before = inner.Effects.Committed.Count;
+        inner.ContinueInStep(commit, now);
+        Show(before);
+    }
+
     public bool TryGoAlone(NodeId stopped, MonotonicTime now, out string refusal)
     {
         int before = inner.Effects.Committed.Count;

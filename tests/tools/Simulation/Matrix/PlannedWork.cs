@@ -317,6 +317,10 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
 
         terminal.Until(() => fault.Target.Daemon is not null, 6);
         return At(Phase.Middle)
-            && terminal.Until(() => world.Members.All(each => each.LockNode?.Server is not null || each.IsArbiter), 15);
+            && terminal.Until(() => world.Members.All(each => each.LockNode?.Server is not null || each.IsArbiter), 15)
+            && (cell.Shape != Shape.Two || terminal.Until(() => world.Members.All(HasVote), 15));
+
+        static bool HasVote(Machine machine) =>
+            machine.Daemon?.Core.State.Configuration is { IsJoint: false } all && all.IsVoter(machine.Id);
     }
 }

@@ -45,7 +45,7 @@ public sealed record MachineObservation(string Name)
     /// <summary>A fence device has powered it off while it ran.</summary>
     public bool WasPoweredOff { get; init; }
 
-    /// <summary>No drain or maintenance had been accepted by then.</summary>
+    /// <summary>By then, no drain or maintenance had succeeded, or had reached its node.</summary>
     public bool WasPoweredOffBeforeWork { get; init; }
 
     /// <summary>The cluster was in two-node mode then, even if it has grown since.</summary>

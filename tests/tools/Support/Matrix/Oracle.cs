@@ -95,7 +95,8 @@ public static class Oracle
         MachineObservation[] present = [.. voters.Where(each => !each.IsAbsent && (each.IsOn || !each.IsFenceRequested))];
         if (isTwoNode && present is [{ HasBootedSinceFault: false } survivor])
         {
-            return survivor.IsInMaintenance ? Excuse.InMaintenance
+            bool mayPeerRun = voters.Any(each => each.IsAbsent && each.IsOn);
+            return survivor.IsInMaintenance && mayPeerRun ? Excuse.InMaintenance
                 : all.Select(Wait).FirstOrDefault(rule => rule == Excuse.NoEvidence);
         }
 

@@ -46,6 +46,7 @@ internal sealed class DaemonRestart : MembershipFault
             else
             {
                 daemon.IsAnnounced = true;
+                daemon.Machine.RestartPoint = daemon.Core.RestartPointAt(daemon.Machine.Clock.Now);
                 daemon.Machine.CrashProcess(away, inOrder: true);
                 exited?.Invoke();
             }

@@ -1,0 +1,42 @@
+using Cluster.Consensus;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// One of two voters whose disk hangs stops all commits, even that of its own fence. So it falls silent until the disk works,
+/// and its peer continues as after any other silence (L7).
+/// </summary>
+internal sealed class HungDiskRetreat(NodeId self, ClusterState state, TargetLevels levels)
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+
+    private MonotonicTime? _since;
+
+    public bool IsSilent { get; private set; }
+
+    public void Paused() => _since = null;
+
+    public void Tick(NodeId peer, LogStall? stall, bool hasQuorum, MonotonicTime now)
+    {
+        if (peer.IsNone || stall is null || !IsHung(stall, self))
+        {
+            (_since, IsSilent) = (null, false);
+            return;
+        }
+
+        // A silence that ends the leases of both must lead somewhere.
+        bool helps = !hasQuorum || (stall.CommitsStopped && !IsHung(stall, peer) && CanContinue(peer));
+        _since = helps ? _since ?? now : null;
+        IsSilent |= now > _since + s_patience;
+    }
+
+    private static bool IsHung(LogStall stall, NodeId node) =>
+        stall.Nodes.Any(each => each.Node == node && each.Cause is LogStallCause.LeaderDisk or LogStallCause.FollowerDisk);
+
+    private bool CanContinue(NodeId peer) =>
+        state.FindNode(peer) is { IsMaintained: false }
+        && !state.Configuration.HasMajorityInAnyHalf(self)
+        && (state.FindNode(self) is { IsSpared: true }
+            ? PairMaintenance.WorkerFor(self, state) is not null
+            : FailoverForecast.ForRace(state, levels.Of(self)).Count > 0);
+}
