@@ -163,7 +163,7 @@ internal sealed class CellRun
                 && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
             HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.All(each => each.IsOfFile),
             Votes = _cell.Work == Work.Votes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
-            HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt,
+            HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt || work.IsStillBooting(machine),
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,
             WasPoweredOff = machine.WasSwitchedOff,
             WasPoweredOffAsOneOfTwo = machine.WasSwitchedOffAsOneOfTwo,

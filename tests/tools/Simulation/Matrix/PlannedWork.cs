@@ -48,6 +48,11 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
 
     public bool KeepsStopped(Machine machine) => machine.Boot == 0 || _stopped.Contains((machine, machine.Boot));
 
+    /// <summary>Whether the fault has struck a cold start before this machine had joined and got its vote back.</summary>
+    public bool IsStillBooting(Machine machine) =>
+        cell is { Work: Work.ColdStart, Phase: not Phase.End } && machine.Daemon?.Core.Log.Configuration is { } all
+        && (all.IsJoint || !all.IsVoter(machine.Id));
+
     public void Run()
     {
         bool isDone = (cell.Work != Work.ColdStart || PowerAllOff()) && Begin() && Steps() && At(Phase.End);
@@ -319,8 +324,9 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
         return At(Phase.Middle)
             && terminal.Until(() => world.Members.All(each => each.LockNode?.Server is not null || each.IsArbiter), 15)
             && (cell.Shape != Shape.Two || terminal.Until(() => world.Members.All(HasVote), 15));
-
-        static bool HasVote(Machine machine) =>
-            machine.Daemon?.Core.State.Configuration is { IsJoint: false } all && all.IsVoter(machine.Id);
     }
+
+    private static bool HasVote(Machine machine) =>
+        machine.Daemon?.Core is { Incarnation.Value: > 0, State.Configuration: { IsJoint: false } all }
+        && all.IsVoter(machine.Id);
 }

@@ -33,7 +33,7 @@ public sealed record MachineObservation(string Name)
     /// <summary>The votes that the operator has given it.</summary>
     public int Votes { get; init; } = 1;
 
-    /// <summary>It has booted since the fault struck, here or elsewhere.</summary>
+    /// <summary>It has booted since the fault struck, here or elsewhere, or had no vote yet after a cold start.</summary>
     public bool HasBootedSinceFault { get; init; }
 
     /// <summary>The operator has pointed its fence device at another address, where it was never seen on.</summary>
