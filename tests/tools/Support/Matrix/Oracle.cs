@@ -27,9 +27,10 @@ public static class Oracle
         }
 
         // The winner of a race goes on in place of the loser, whichever of them has the broken cable.
+        // A new node can't join across that cable either.
         if (excuses.Contains(Excuse.TwoNodeRace) && all.Any(each => each.FaultLasts))
         {
-            all = [.. all.Select(each => each with { Fault = FaultKind.Cut, FaultLasts = each.WasPoweredOff })];
+            all = [.. all.Select(each => each with { Fault = FaultKind.Cut, FaultLasts = each.WasPoweredOff || each.HasNoVote })];
         }
 
         bool isUnproven = all.Any(each => each is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, WasPoweredOff: false });
