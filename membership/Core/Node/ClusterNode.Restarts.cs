@@ -26,8 +26,13 @@ public sealed partial class ClusterNode
     /// <summary>What stands in the way of the restart that is being prepared, or of preparing one. Changes nothing.</summary>
     /// <param name="now">The time.</param>
     /// <param name="grace">That of a restart which is not being prepared yet.</param>
-    public RestartProgress RestartProgressAt(MonotonicTime now, TimeSpan grace = default) =>
-        _restart.ProgressAt(now, _isMember ? Own : null, grace);
+    public RestartProgress RestartProgressAt(MonotonicTime now, TimeSpan grace = default)
+    {
+        RestartProgress progress = _restart.ProgressAt(now, _isMember ? Own : null, grace);
+        return progress is { Refusal: null, WaitsFor: null } && _standoff.HasUnrecordedEvidence
+            ? new RestartProgress(null, "the fence of its peer to be recorded")
+            : progress;
+    }
 
     /// <summary>What the next daemon needs if the other of two nodes fails meanwhile. No input may follow this call.</summary>
     public RestartPoint? RestartPointAt(MonotonicTime now) =>

@@ -9,6 +9,9 @@ internal sealed partial class TwoNodeStandoff
     private readonly Proposal _proposal = new(log);
     private (NodeLifeState State, bool Running, HoldCause Hold) _proposedAt;
 
+    /// <summary>Whether only this process knows that the peer is stopped.</summary>
+    public bool HasUnrecordedEvidence => _phase is Phase.Proven or Phase.Recording;
+
     private void GoAlone(MonotonicTime now)
     {
         if (IsWordVoid)
