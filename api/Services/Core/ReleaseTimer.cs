@@ -18,7 +18,7 @@ public sealed class ReleaseTimer(MonotonicTime start)
 
     /// <param name="now">The time.</param>
     /// <param name="isBusy">An action is under way, which has a timeout of its own.</param>
-    /// <param name="awaitsQuorum">The node holds a service, and its daemon runs but has no lease.</param>
+    /// <param name="awaitsQuorum">The node holds a service, and its daemon runs. Commits can stall despite a lease.</param>
     public bool HasExpired(MonotonicTime now, bool isBusy, bool awaitsQuorum)
     {
         _busyAt = isBusy ? now : _busyAt;

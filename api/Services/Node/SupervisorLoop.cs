@@ -107,7 +107,7 @@ internal sealed class SupervisorLoop(
             return ExitCode.Ok;
         }
 
-        if (_release.HasExpired(now, _core.IsBusy, _core.HoldsAny && cluster.Current.IsConnected && !cluster.Lease.IsHeld))
+        if (_release.HasExpired(now, _core.IsBusy, _core.HoldsAny && cluster.Current.IsConnected))
         {
             log.WriteLine("Exiting, although this node may still hold services; they move only once it is fenced or rebooted");
             return ExitCode.Refused;

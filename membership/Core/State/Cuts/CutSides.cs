@@ -84,7 +84,7 @@ internal static class CutSides
 
     /// <summary>
     /// The nodes that stay, and then the others. The node that is cut off from the fewest stays, which is one of the larger side;
-    /// on a tie it is one that has served a generation, then one that the witnesses reach, and then the one with the lowest
+    /// on a tie it is one that the witnesses reach, then one that has served a generation, and then the one with the lowest
     /// number. Those that it can't reach give way, and the choice goes on among the rest.
     /// </summary>
     private static List<NodeId> Rank(List<CutLink> links, Predicate<NodeId> hasLost, Predicate<NodeId> isMissed)
@@ -106,7 +106,7 @@ internal static class CutSides
         while (open.Count > 0)
         {
             NodeId kept = open.Keys.MinBy(
-                node => (hasLost(node), open[node].Count(open.ContainsKey), !serving.Contains(node), isMissed(node), node.Value));
+                node => (hasLost(node), open[node].Count(open.ContainsKey), isMissed(node), !serving.Contains(node), node.Value));
             staying.Add(kept);
             losing.AddRange(open[kept].Where(open.ContainsKey));
             losing.ForEach(node => open.Remove(node));

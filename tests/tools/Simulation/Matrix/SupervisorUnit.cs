@@ -77,7 +77,7 @@ internal sealed class SupervisorUnit(World world, Machine machine)
         effects.Notes.ForEach(note => world.Trace.Line(machine.Number, $"supervisor: {note}"));
         effects.Orders.ForEach(order => Act(core, order));
         effects.Reports.ForEach(report => Send(core, daemon, report.Service, report.Request));
-        bool awaitsQuorum = core.HoldsAny && machine.Daemon is not null && now >= _lease;
+        bool awaitsQuorum = core.HoldsAny && machine.Daemon is not null;
         if (_release is not null && (core.IsEmpty || _release.HasExpired(now, core.IsBusy, awaitsQuorum)))
         {
             Exit("it is stopped");
