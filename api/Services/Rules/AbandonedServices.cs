@@ -25,6 +25,6 @@ public static class AbandonedServices
     private static long LongestMs(ResourceSpec resource)
     {
         ResourceSpec timed = ServiceRules.WithTimeouts(resource, null);
-        return Math.Max(timed.StartTimeoutMs ?? 0, timed.StopTimeoutMs ?? 0) + (timed.CheckTimeoutMs ?? 0);
+        return Math.Max(timed.StartTimeoutMs ?? 0, timed.StopTimeoutMs ?? 0) + (StopTimer.ForProbe(timed).CheckTimeoutMs ?? 0);
     }
 }

@@ -8,8 +8,8 @@ namespace Cluster.Membership.Tests;
 public sealed class AbandonedServiceTests
 {
     [Theory]
-    [InlineData(ServicePhase.Stopping, "", 120)]
-    [InlineData(ServicePhase.Starting, "", 120)]
+    [InlineData(ServicePhase.Stopping, "", 200)]
+    [InlineData(ServicePhase.Starting, "", 200)]
     [InlineData(ServicePhase.Running, "", null)]
     [InlineData(ServicePhase.Blocked, "", null)]
     [InlineData(ServicePhase.Stopping, "block", null)]

@@ -85,7 +85,8 @@ internal sealed class CellRun
     private void StartWorkload(Machine worked)
     {
         _users.Start();
-        ServiceSpec spec = ServiceRules.Normalized(new() { Resources = [new() { Name = "db", Agent = "pgsql" }] });
+        ResourceSpec resource = new() { Name = "db", Agent = "pgsql", StartTimeoutMs = 60_000, StopTimeoutMs = 60_000 };
+        ServiceSpec spec = ServiceRules.Normalized(new() { Resources = [resource] });
         Require(
             _terminal.Ask(() => ServiceCommands.Define(_terminal.Services, "db", spec, Terminal.Who, isForced: false)!)
                 && _terminal.Move(worked),
