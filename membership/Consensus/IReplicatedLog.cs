@@ -194,7 +194,8 @@ public interface IReplicatedLog
 
     /// <summary>
     /// Goes on without the other of two voters. The owner vouches that the other was stopped, proven, after the intent
-    /// (<see cref="NoteStandoff"/>) had become durable in this life: switched off, or its process ended. That it has been started again since does no
+    /// (<see cref="NoteStandoff"/>) had become durable in this life: switched off, or its process ended and no successor
+    /// calls <see cref="ContinueInStep"/> on the old log. That it has been started again since does no
     /// harm. This node takes a new term, leads once its vote in it is on disk, and begins the term with a configuration in which it is the only
     /// voter and the other a learner; it has gone on when <see cref="ReplicatedLogStatus.BarrierCommitted"/> is true in that term.
     /// The owner may instead vouch that the other's owner will not make this call before it has learnt of that configuration.

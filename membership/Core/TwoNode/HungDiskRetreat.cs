@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
@@ -38,5 +39,8 @@ internal sealed class HungDiskRetreat(NodeId self, ClusterState state, TargetLev
         && !state.Configuration.HasMajorityInAnyHalf(self)
         && (state.FindNode(self) is { IsSpared: true }
             ? PairMaintenance.WorkerFor(self, state) is not null
-            : FailoverForecast.ForRace(state, levels.Of(self)).Count > 0);
+            : state.FindNode(self) is { Kubelet.Length: 0 } own
+                && state.Gate.JudgeAttempt(own, null).Hold == HoldCause.None
+                && state.Gate.MayBeStopped(own)
+                && FailoverForecast.ForRace(state, levels.Of(self)).Count > 0);
 }

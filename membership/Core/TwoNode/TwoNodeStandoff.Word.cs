@@ -91,6 +91,12 @@ internal sealed partial class TwoNodeStandoff
             return $"{peer.Name} was heard a moment ago, or its lease may still be valid; wait until it has been silent for longer";
         }
 
+        // Its next daemon would take a restart point for proof that this node has committed nothing alone.
+        if (peer.IsRestarting && now <= Over(peer.Id) + (peer.RestartGrace * settings.Timing.ClockRateBound))
+        {
+            return $"the daemon of {peer.Name} is restarting, and may return; wait until members.restartGrace has passed";
+        }
+
         if (!HasSay(peer.Id))
         {
             return $"{peer.Name} has a majority of the votes by itself, so it may have committed entries that this node lacks: bring {peer.Name} back";

@@ -14,7 +14,7 @@ internal sealed class FencingRig
 
     public FencingRig(
         int size = 2, uint favoured = 1, ToleranceMutations mutations = default, RestartMutations work = default,
-        bool watchdogs = true)
+        bool watchdogs = true, string kubelet = "")
     {
         Dictionary<NodeId, IReadOnlyList<int>> levels = new() { [new(1)] = [1, 2], [new(2)] = [1, 2], [new(3)] = [1, 2] };
         QuorumPolicy two = new() { TwoNode = true, TwoNodeDelay = TimeSpan.FromSeconds(4), TwoNodeFavoured = new(favoured) };
@@ -23,6 +23,7 @@ internal sealed class FencingRig
             Quorum = size == 2 ? two : options.Quorum,
             SelfFencing = TimeSpan.FromSeconds(size > 2 && watchdogs ? 15 : 0),
             RestartMutations = work,
+            Kubelet = kubelet,
             Fencing = new FencePolicy { Levels = levels },
         });
         Cluster.Run(7);

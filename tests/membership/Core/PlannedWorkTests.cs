@@ -5,6 +5,19 @@ namespace Cluster.Membership.Tests;
 /// <summary>Each rule for planned work holds on whole nodes, and fails with its mutant.</summary>
 public sealed class PlannedWorkTests
 {
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(25, true)]
+    public void One_of_two_nodes_is_confirmed_only_after_its_restart_grace(int silence, bool isTaken)
+    {
+        var rig = new FencingRig();
+        rig[2].Node.PrepareRestart(TimeSpan.FromSeconds(15), rig.Cluster.Now);
+        rig.Run(2);
+        rig.Disturb(rig[2], silence);
+
+        Assert.Equal(isTaken, rig[1].Node.ConfirmPeer(rig[2].Id, Incarnation.None, "ann", "", rig.Cluster.Now) == "");
+    }
+
     [Tier(Tier.Shipped)]
     [Sample]
     [Theory]

@@ -18,6 +18,17 @@ public sealed class TwoNodeDiskTests
     }
 
     [Fact]
+    public void Both_keep_their_leases_if_a_kubelet_would_hold_the_fence()
+    {
+        var rig = new FencingRig(kubelet: "192.0.2.1:10250");
+        rig[2].HangDisk();
+        rig.Cluster.Submit(rig.Cluster.Leader);
+        rig.Run(60);
+
+        Assert.Empty(rig.Cluster.WithoutLease);
+    }
+
+    [Fact]
     public void Both_keep_their_leases_while_both_disks_hang()
     {
         var rig = new FencingRig();
