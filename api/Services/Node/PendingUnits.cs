@@ -10,14 +10,15 @@ internal sealed class PendingUnits
     private readonly ConcurrentDictionary<(string Service, string? Unit), MonotonicTime> _since = new();
 
     /// <summary>Takes the output of each action.</summary>
-    /// <returns>Whether it shows a unit between two states, whose time is not used up.</returns>
+    /// <returns>Whether it shows a unit between two states or an absent systemd, and the time for that is not used up.</returns>
     public bool IsPending(ResourceOrder order, string[] lines, MonotonicTime now)
     {
         (string, string?) key = (order.Service, order.Resource.Unit);
         if (order is { Resource.Unit: { } name, Action: ResourceAction.Probe or ResourceAction.Check })
         {
             var unit = new SystemdUnit(name, string.Join('\n', lines));
-            if (IsChanging(unit) && now - _since.GetOrAdd(key, now) < TimeOf(order, unit))
+            TimeSpan? allowed = IsChanging(unit) ? TimeOf(order, unit) : IsAway(lines) ? ResourcePrograms.TimeoutOf(order) : null;
+            if (allowed is not null && now - _since.GetOrAdd(key, now) < allowed)
             {
                 return true;
             }
@@ -26,6 +27,10 @@ internal sealed class PendingUnits
         _since.TryRemove(key, out _);
         return false;
     }
+
+    // systemd does not answer while it executes itself again, as in an upgrade of libc. That says nothing about the unit.
+    private static bool IsAway(string[] lines) =>
+        lines.Length > 0 && Array.TrueForAll(lines, line => line.StartsWith("Failed to ", StringComparison.Ordinal));
 
     // Between the two halves of a restart, a unit is inactive and has a job.
     private static bool IsChanging(SystemdUnit unit) => unit["ActiveState"] is "activating" or "deactivating" or "refreshing"

@@ -46,12 +46,15 @@ public sealed class AgentContractTests
     }
 
     [Theory]
-    [InlineData("ActiveState=activating SubState=start", 200)]
+    [InlineData("ActiveState=activating|SubState=start", 200)]
     [InlineData("ActiveState=deactivating", 200)]
-    [InlineData("ActiveState=inactive Job=7", 200)]
-    [InlineData("ActiveState=activating SubState=auto-restart", 20)]
-    [InlineData("ActiveState=inactive Job=", 0)]
-    [InlineData("ActiveState=failed Job=", 0)]
+    [InlineData("ActiveState=inactive|Job=7", 200)]
+    [InlineData("ActiveState=activating|SubState=auto-restart", 20)]
+    [InlineData("ActiveState=inactive|Job=", 0)]
+    [InlineData("ActiveState=failed|Job=", 0)]
+    [InlineData("Failed to connect to bus: No such file or directory", 20)]
+    [InlineData("Failed to get properties: Transport endpoint is not connected", 20)]
+    [InlineData("System has not been booted with systemd as init system (PID 1).|Failed to connect to bus: Host is down", 0)]
     public void A_unit_is_pending_for_a_limited_time(string properties, int seconds)
     {
         var units = new PendingUnits();
@@ -59,7 +62,7 @@ public sealed class AgentContractTests
         MonotonicTime start = default;
 
         int end = Enumerable.Range(0, 1000)
-            .First(second => !units.IsPending(check, properties.Split(' '), start + TimeSpan.FromSeconds(second)));
+            .First(second => !units.IsPending(check, properties.Split('|'), start + TimeSpan.FromSeconds(second)));
 
         Assert.Equal(seconds, end);
     }
