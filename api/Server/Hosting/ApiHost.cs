@@ -122,6 +122,7 @@ internal static class ApiHost
         app.Use(NoStore);
         app.UseMiddleware<ProblemMiddleware>();
         app.UseMiddleware<HostGuard>();
+        app.Use(HealthEndpoints.RouteHeadAsGet);
         app.UseRouting();
         app.UseMiddleware<RouteGuard>();
         app.UseMiddleware<AccessGuard>();

@@ -134,6 +134,13 @@ public sealed class ReadingTests
     {
         var cluster = new FakeCluster { LeaseHeld = false, Leader = null };
         await using ApiFixture api = await ApiFixture.StartAsync(cluster);
+        foreach ((string path, int status) in new[] { ("/healthz/live", 200), ("/healthz/ready", 503) })
+        {
+            using HttpRequestMessage head = new(HttpMethod.Head, path);
+            using HttpResponseMessage answer = await api.Client.SendAsync(head);
+            Assert.Equal(status, (int)answer.StatusCode);
+        }
+
         await api.GetAsync("/healthz/live");
         JsonElement problem = await ApiFixture.AssertProblemAsync(await api.Client.GetAsync("/healthz/ready"), 503, "not-ready");
         Assert.Contains("holds no lease", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);

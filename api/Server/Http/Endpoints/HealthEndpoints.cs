@@ -29,6 +29,17 @@ internal static class HealthEndpoints
             .Produces<string>(200, "text/plain");
     }
 
+    /// <summary>Load balancers often probe with HEAD. The server still leaves the body out.</summary>
+    public static Task RouteHeadAsGet(HttpContext context, RequestDelegate next)
+    {
+        if (HttpMethods.IsHead(context.Request.Method) && context.Request.Path.StartsWithSegments("/healthz", StringComparison.Ordinal))
+        {
+            context.Request.Method = HttpMethods.Get;
+        }
+
+        return next(context);
+    }
+
     private static async Task<Ok<HealthDocument>> GetLiveAsync(ICluster cluster, CancellationToken cancellation)
     {
         await cluster.ReadOwnStatusAsync(cancellation).ConfigureAwait(false);
