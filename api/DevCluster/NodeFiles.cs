@@ -66,7 +66,7 @@ internal static class NodeFiles
         yaml.AppendLine("nodes:");
         foreach (NodeDefinition peer in isFounder ? cluster.Founders : [.. cluster.Founders, node])
         {
-            string role = peer.Id == options.Arbiter ? ", arbiter: true" : "";
+            string role = isFounder && peer.Id == options.Arbiter ? ", arbiter: true" : "";
             yaml.AppendLine($"  - {{ id: {peer.Id}, name: {peer.Name}, {Addresses(peer, options)}{role} }}");
         }
 
