@@ -20,6 +20,8 @@ public sealed class TwoNodeMaintenanceTests
         Assert.Equal(NodeLifeState.Fenced, rig[node].Node.State.FindNode(rig[3 - node].Id)!.State);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(RestartMutations.None)]
     [InlineData(RestartMutations.TakeOverLate)]
