@@ -159,7 +159,12 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
             variables["OCF_RA_VERSION_MAJOR"] = "1";
             variables["OCF_RA_VERSION_MINOR"] = "1";
             variables["OCF_EXIT_REASON_PREFIX"] = ResourceRunner.ReasonPrefix;
-            if (variables.TryGetValue("OCF_RESKEY_OCF_CHECK_LEVEL", out string? level))
+            if (order.Action == ResourceAction.Stop)
+            {
+                // LVM-activate would take a volume that fails the deeper check for stopped, and leave it active.
+                variables.Remove("OCF_RESKEY_OCF_CHECK_LEVEL");
+            }
+            else if (variables.TryGetValue("OCF_RESKEY_OCF_CHECK_LEVEL", out string? level))
             {
                 variables["OCF_CHECK_LEVEL"] = level;
             }

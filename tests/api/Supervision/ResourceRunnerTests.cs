@@ -216,6 +216,18 @@ public sealed class ResourceRunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stop_gets_no_check_level()
+    {
+        Agent("echo $1 $OCF_CHECK_LEVEL $OCF_RESKEY_OCF_CHECK_LEVEL >>calls");
+        ResourceSpec deep = s_toy with { Parameters = Map("OCF_CHECK_LEVEL", "10") };
+
+        await RunAsync(deep, ResourceAction.Check);
+        await RunAsync(deep, ResourceAction.Stop);
+
+        Assert.Equal("monitor 10 10\nstop\n", await File.ReadAllTextAsync(_root["calls"]));
+    }
+
+    [Fact]
     public async Task An_agent_gets_the_variables_and_signals_that_Pacemaker_gives()
     {
         Agent("""

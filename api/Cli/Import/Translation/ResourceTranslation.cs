@@ -250,7 +250,7 @@ internal sealed class ResourceTranslation
             _notes.Changed(
                 _cib.PlaceOf(defined[0]),
                 $"check level of {Id}",
-                "A resource has one level, for all its actions. The deepest is used, at the shortest interval.",
+                "A resource has one level, for all but its stop. The deepest is used, at the shortest interval.",
                 $"Review {CheckLevel} and checkEvery in services.yaml.");
         }
 
