@@ -21,6 +21,9 @@ internal static class AgentValidation
     /// <summary>What the agents' common function <c>check_binary</c> prints before the name.</summary>
     private const string MissingProgram = "couldn't find command: ";
 
+    /// <summary>The agent nginx rejects the URL that it makes up itself, which only a deeper check uses.</summary>
+    private const string FalseComplaint = "Invalid STATUSURL";
+
     /// <summary>Its validation creates the folders of its logs, perhaps where a disk or a link is to come.</summary>
     private const string AgentWithSideEffects = "anything";
 
@@ -32,7 +35,10 @@ internal static class AgentValidation
         if (timeout <= TimeSpan.Zero
             || ServiceRules.SplitAgent(resource.Agent ?? "")?.Type == AgentWithSideEffects
             || await CallAsync(resource, secrets, programs, timeout).ConfigureAwait(false) is not { } result
-            || result.ExitCode is 0 or Unimplemented)
+            || result.ExitCode is 0 or Unimplemented
+            || (result.Error.Contains(FalseComplaint, StringComparison.Ordinal)
+                && ServiceRules.SplitAgent(resource.Agent ?? "")?.Type == "nginx"
+                && resource.Parameters?.GetValueOrDefault("status10url") is null))
         {
             return false;
         }

@@ -311,6 +311,16 @@ public sealed class ResourceRunnerTests : IDisposable
         Assert.DoesNotContain("hunter2", string.Join('\n', review.Warnings), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Invalid STATUSURL http://localhost:80", false)]
+    [InlineData("Port number 0 is invalid!", true)]
+    public void Nginx_needs_no_status_page(string text, bool rejects)
+    {
+        _root.Script("resource.d/heartbeat/nginx", $"#!/bin/sh\n{OffersValidation}\necho 'ocf-exit-reason:{text}' >&2; exit 2\n");
+
+        Assert.Equal(rejects, Review(new ResourceSpec { Name = "site", Agent = "nginx" }).Rejected);
+    }
+
     [Fact]
     public async Task A_repeated_question_joins_the_validation_that_is_under_way()
     {
