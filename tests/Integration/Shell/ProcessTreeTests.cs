@@ -87,6 +87,11 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
             """));
 
     [Fact]
+    public async Task A_script_shares_no_process_group_with_other_tests() => Assert.Equal(
+        ["2"],
+        await server.RunAsync($"ps -o pgid= -p $$,{Environment.ProcessId} | sort -u | wc -l"));
+
+    [Fact]
     public async Task The_remaining_processes_finish_under_the_lock() => Assert.Equal(
         ["1", "7", "whole"],
         await server.RunAsync("""

@@ -27,7 +27,9 @@ internal static class ShellScript
             {{script}}
             """);
 
-        ProcessResult result = await ProcessRunner.RunAsync(file, [], 4 * Eventually.Deadline);
+        // timeout(1) makes a process group that is not orphaned. In an orphaned one, as the test run's may be, the end of a
+        // locked command has the kernel hang up all members if one is stopped.
+        ProcessResult result = await ProcessRunner.RunAsync("timeout", ["30m", file], 4 * Eventually.Deadline);
 
         string[] output = await File.ReadAllLinesAsync(folder["output"]);
         string report = $"{string.Join('\n', output)}\n{await File.ReadAllTextAsync(folder["errors"])}";
