@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Cluster.Benchmarks.Etcd;
+using Cluster.Benchmarks.Locks.Servers;
 using Cluster.Benchmarks.Report;
 using Cluster.Tests.DevCluster;
 
@@ -22,6 +23,7 @@ internal static class CommandPart
         string folder = Directory.CreateDirectory(Path.Combine(parent, "command")).FullName;
         LocalClusterOptions nodes = new() { Folder = folder, WithFenceDevices = false, BmcTrouble = BmcTrouble.Unreachable };
         await using LocalCluster cluster = await LocalCluster.StartAsync(nodes, CancellationToken.None);
+        await ServersPart.UntilGrantingAsync(cluster.Nodes[0], cluster.Nodes.Count);
         using EtcdCluster? etcd = File.Exists(Etcdctl) && await EtcdCluster.VersionAsync() is not null
             ? await EtcdCluster.StartAsync(folder)
             : null;
