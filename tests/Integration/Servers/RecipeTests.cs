@@ -67,7 +67,7 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
             const string Written = "/srv/nfs/export/blocks";
             Server client = cluster.N3;
             await cluster.Room.RunAsync($"cp '{RepositoryLayout.Root}/tests/Integration/Servers/nfs-writer.py' host/");
-            await Task.WhenAll(cluster.N1.RunAsync(Blocks[2]), cluster.N2.RunAsync(Blocks[2]));
+            await Task.WhenAll(cluster.N1.RunAsync($"{Blocks[2]}sync"), cluster.N2.RunAsync(Blocks[2]));
             await cluster.N1.RunAsync(Blocks[3].With("wwn-0x5000c500a1b2c3d5", "virtio-lvm"));
             await ApplyAsync(cluster, 2);
             await client.RunAsync($"""
