@@ -34,6 +34,7 @@ internal sealed class Faults(Room room) : IAsyncDisposable
         }
 
         machine.Fault = kind;
+        room.Record(machine, "struck");
         if (kind == FaultKind.Blackout || !isPermanent)
         {
             await Task.Delay(DurationMs(kind));

@@ -17,6 +17,9 @@ public sealed class Journal
     /// <summary>The number of lines so far.</summary>
     public int Position { get; private set; }
 
+    /// <summary>The position at which the first fault struck.</summary>
+    public int? FirstFault { get; private set; }
+
     public int Grants => _grants.Count;
 
     /// <summary>The first case of two holders, or of a token out of order.</summary>
@@ -52,6 +55,9 @@ public sealed class Journal
                 break;
             case ["boot" or "resumed"]:
                 _idle.Remove(machine);
+                break;
+            case ["struck"]:
+                FirstFault ??= Position;
                 break;
             case ["granted" or "refused" or "fenced"]:
                 break;

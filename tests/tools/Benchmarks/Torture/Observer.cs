@@ -43,11 +43,9 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
         ClusterDocument? newest = statuses.OfType<ClusterDocument>()
             .MaxBy(status => (status is { Quorum.Lease.Held: true }, status.Epoch));
 
-        // A removed machine counts only if it was powered off. The oracle counts machines, so one with two votes comes twice.
-        IEnumerable<MachineObservation> machines = room.Machines
-            .Where(each => each.IsMember || journal.Has(each.Name, "fenced"))
-            .SelectMany(each => Enumerable.Repeat(Observe(each), Listed(each) is { Votes: 2 } ? 2 : 1));
-        return new Observation([.. machines])
+        // A removed machine counts only if it was powered off.
+        IEnumerable<Machine> counted = room.Machines.Where(each => each.IsMember || journal.Has(each.Name, "fenced"));
+        return new Observation([.. counted.Select(Observe)])
         {
             IsTwoNode = cell.Shape == Shape.Two && room.Members.Count(HasWorked) == 2,
 
@@ -60,15 +58,13 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
             ServiceRanTwice = journal.ServiceRanTwice,
         };
 
-        NodeDocument? Listed(Machine machine) => newest?.Nodes.FirstOrDefault(node => node.Name == machine.Name);
-
         bool HasWorked(Machine machine) => machine.Node.Id <= cell.Machines || journal.Has(machine.Name, "granted");
 
         MachineObservation Observe(Machine machine)
         {
             string name = machine.Name;
             ClusterDocument? status = statuses[machine.Node.Id - 1];
-            NodeDocument? listed = Listed(machine);
+            NodeDocument? listed = newest?.Nodes.FirstOrDefault(node => node.Name == name);
             Work work = machine == worked ? cell.Work : Work.None;
             bool lasts = machine.FaultLasts();
             bool hadLock = !machine.IsArbiter && machine.Node.Id <= cell.Machines;
@@ -83,6 +79,8 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                 IsDrained = machine.IsDrained ?? (listed is { Draining: true }),
                 IsInMaintenance = machine.IsInMaintenance ?? (listed is { Maintenance: true }),
                 HasNoVote = !machine.IsMember || !HasWorked(machine),
+                Votes = work == Work.Votes && !isWorkDone && listed is not null ? listed.Votes : 1,
+                HasBootedSinceFault = journal.FirstFault is { } struck && journal.Has(name, "boot", struck),
                 IsFenceRequested = work == Work.Drill,
                 WasPoweredOff = journal.Has(name, "fenced"),
                 TakesLocks = journal.Has(name, "granted", since) && !journal.Has(name, "refused", since),
