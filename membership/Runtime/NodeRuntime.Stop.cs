@@ -25,6 +25,7 @@ public sealed partial class NodeRuntime
     /// Stops in good order: waits up to 5 s for a join under way to be decided, waits for local processes to leave their groups
     /// or ends them (<see cref="GroupPolicy.KillAfter"/>), leaves the cluster, ends. When the join stays undecided, members
     /// remain that no exit would remove, or no majority takes the farewell within 5 s, it ends without leaving, and is fenced.
+    /// One of two nodes waits longer (<see cref="ClusterNode.WaitsToLeave"/>).
     /// </summary>
     /// <param name="cancellation">Cuts the waiting short.</param>
     /// <returns>True when the node left in good order, or was stranded and holds nothing.</returns>
@@ -125,9 +126,12 @@ public sealed partial class NodeRuntime
             }
 
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            patience.CancelAfter(elections > s_leavePatience ? elections : s_leavePatience);
+            TimeSpan limit = elections > s_leavePatience ? elections : s_leavePatience;
+            patience.CancelAfter(limit);
             var leave = new NodeLeave { Node = _options.Self.Value, Incarnation = incarnation.Value, MarksStranded = mayBeShutdown };
-            CommandOutcome? outcome = incarnation == Incarnation.None ? null : await SubmitAsync(new Command { NodeLeave = leave }, patience.Token).ConfigureAwait(false);
+            CommandOutcome? outcome = incarnation == Incarnation.None
+                ? null
+                : await CommitLeaveAsync(leave, limit, patience).ConfigureAwait(false);
 
             // A farewell that an operator handed in may have come first.
             if (outcome is { Accepted: false } && !await HasLeftAsync().ConfigureAwait(false))
@@ -171,6 +175,24 @@ public sealed partial class NodeRuntime
             return false;
         }
     }
+
+    /// <summary>The time limit begins anew for as long as one of two nodes waits for the other.</summary>
+    private async Task<CommandOutcome> CommitLeaveAsync(NodeLeave leave, TimeSpan limit, CancellationTokenSource patience)
+    {
+        Task<CommandOutcome> commit = SubmitAsync(new Command { NodeLeave = leave }, patience.Token);
+        while (await Task.WhenAny(commit, Task.Delay(limit / 10, CancellationToken.None)).ConfigureAwait(false) != commit)
+        {
+            if (await WaitsToLeaveAsync(patience.Token).ConfigureAwait(false))
+            {
+                patience.CancelAfter(limit);
+            }
+        }
+
+        return await commit.ConfigureAwait(false);
+    }
+
+    private Task<bool> WaitsToLeaveAsync(CancellationToken cancellation) =>
+        ReadAsync(static (node, now) => node.WaitsToLeave(now), cancellation);
 
     /// <summary>Asks the core, which knows it a moment before <see cref="Left"/> tells.</summary>
     private async Task<bool> HasLeftAsync()
@@ -240,7 +262,8 @@ public sealed partial class NodeRuntime
                 bool isTick = now >= tickAt;
                 tickAt = isTick ? now + TimeSpan.FromSeconds(1) : tickAt;
                 if (await ReadAsync(IsAwaitedInShutdown, cancellation).ConfigureAwait(false)
-                    || (isTick && await WaitsForProcessesAsync(blockers, cancellation).ConfigureAwait(false)))
+                    || (isTick && await WaitsForProcessesAsync(blockers, cancellation).ConfigureAwait(false))
+                    || (isTick && await WaitsToLeaveAsync(cancellation).ConfigureAwait(false)))
                 {
                     start = now;
                 }

@@ -26,6 +26,13 @@ public sealed partial class ClusterNode
             || OfferedVotes.ToTake(State, State.Configuration, static _ => true).Length > 0));
 
     /// <summary>
+    /// This daemon wants to leave. Tells whether it is one of two voters, and should go on waiting for its peer or for that
+    /// peer's fence. To be asked again until it need not, which is within bounded time.
+    /// </summary>
+    public bool WaitsToLeave(MonotonicTime now) =>
+        _isMember && !MayStopStranded && _standoff.WaitsToLeave(_requests.Count > 0, now);
+
+    /// <summary>
     /// This node has left, and its daemon wants to exit. To be asked again until it may, which is within bounded time.
     /// </summary>
     public VoteStage EndVoting(MonotonicTime now) =>

@@ -63,4 +63,7 @@ public enum RestartMutations
 
     /// <summary>Count as stranded after quorum has returned (breaks L2).</summary>
     StayStranded = 1 << 24,
+
+    /// <summary>As one of two nodes, give the leave up before the peer is back or fenced (breaks L7).</summary>
+    StopWithoutPeer = 1 << 25,
 }

@@ -17,7 +17,8 @@ namespace Cluster.Membership;
 /// <para>5. <em>A flapping peer</em> is fenced without any wait, which its short silences would never outlast. A flapping link
 /// gives both nodes about the same debt, so they take turns by its amount instead of by time.</para>
 /// <para>6. <em>A drained node</em> that is favoured adds 2 d, so that the node with the work comes first. The peer's turn does
-/// not move, since it may not know of the drain yet. The drained node takes no turn by rule 5.</para>
+/// not move, since it may not know of the drain yet. The drained node takes no turn by rule 5. A daemon that waits to leave
+/// does the same.</para>
 /// <para>7. <em>A daemon that has yet to resume</em> can't tell when its peer began to count. It comes d after the latest turn
 /// that the peer may have.</para>
 /// </remarks>
@@ -36,6 +37,8 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     public bool HasTolerance => _applied > TimeSpan.Zero || _doubt is not null;
 
     public bool IsResuming { get; set; }
+
+    public bool IsStopping { get; set; }
 
     private TimeSpan Delay => settings.Values.Quorum.TwoNodeDelay;
 
@@ -108,7 +111,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
     private TimeSpan WaitFor(NodeRecord peer, bool isFirst)
     {
-        bool yields = Yields(peer);
+        bool yields = Yields(peer) || IsStopping;
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.DrainedGoesFirst))
         {
             yields = false;

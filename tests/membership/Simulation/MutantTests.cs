@@ -71,7 +71,8 @@ public sealed class MutantTests
         Assert.Equal(Mutant.All.Count, Mutant.All.Select(mutant => mutant.Name).Distinct().Count());
         AssertCovered(mutant => mutant.Raft);
         AssertCovered(mutant => mutant.Membership);
-        AssertCovered(mutant => mutant.Restart, typeof(PlannedWorkTests), typeof(TwoNodeMaintenanceTests));
+        AssertCovered(
+            mutant => mutant.Restart, typeof(PlannedWorkTests), typeof(TwoNodeMaintenanceTests), typeof(TwoNodeLeaveTests));
         AssertCovered(mutant => mutant.Kernel);
         AssertCovered(mutant => mutant.Petting);
         AssertCovered(mutant => mutant.Tolerance, typeof(CutWitnessTests));

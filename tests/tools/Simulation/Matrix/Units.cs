@@ -125,9 +125,10 @@ internal sealed class Units
     {
         ClusterNode core = daemon.Core;
         yield return (5, core.EndJoining);
+        yield return (double.MaxValue, () => !WaitsForPeer() || !core.IsInGroup);
         yield return (core.Settings.Groups.KillAfter.TotalSeconds, () => !core.IsInGroup);
         Lockd.EndClients(evenPaused: CanLeave());
-        yield return (double.MaxValue, () => !(core.IsInGroup && core.IsShuttingDown && CanLeave()));
+        yield return (double.MaxValue, () => !(core.IsInGroup && ((core.IsShuttingDown && CanLeave()) || WaitsForPeer())));
         yield return (5, () => !core.IsInGroup);
         if (core.IsInGroup || core.Incarnation == Incarnation.None)
         {
@@ -136,9 +137,12 @@ internal sealed class Units
 
         NodeLeave leave = new() { Node = _machine.Id.Value, Incarnation = core.Incarnation.Value, MarksStranded = true };
         daemon.Submit(new Command { NodeLeave = leave }, static _ => { });
+        yield return (double.MaxValue, () => !WaitsForPeer());
         yield return (5, () => core.HasLeft && core.MayEnd);
         yield return (double.MaxValue, () =>
             !core.HasLeft || core.EndVoting(_machine.Clock.Now) is not (VoteStage.Voting or VoteStage.Settling));
+
+        bool WaitsForPeer() => core.WaitsToLeave(_machine.Clock.Now);
 
         bool CanLeave() => _machine.Clock.Now - core.Settings.Timing.Tolerance < core.LeaseDeadline;
     }

@@ -1,0 +1,44 @@
+namespace Cluster.Membership.Tests;
+
+/// <summary>One of two daemons stops while the other has failed.</summary>
+public sealed class TwoNodeLeaveTests
+{
+    [Tier(Tier.Shipped)]
+    [Sample]
+    [Theory]
+    [InlineData(RestartMutations.None)]
+    [InlineData(RestartMutations.StopWithoutPeer)]
+    public void The_leave_waits_for_a_silent_peer_but_not_for_ever(RestartMutations mutant)
+    {
+        var rig = new FencingRig(work: mutant);
+        Assert.False(Waits(rig));
+
+        rig.Disturb(rig[2], 35);
+        Assert.Equal(mutant == RestartMutations.None, Waits(rig));
+
+        rig.Disturb(rig[2], 10);
+        Assert.False(Waits(rig));
+    }
+
+    [Fact]
+    public void The_node_that_stays_has_the_first_turn()
+    {
+        var rig = new FencingRig(favoured: 1);
+        Assert.False(Waits(rig));
+
+        rig.Disturb(rig[2], 20, cuts: true);
+
+        Assert.InRange(rig.FirstOrderOf(1) - rig.FirstOrderOf(2), 3, 5);
+    }
+
+    [Fact]
+    public void One_of_three_does_not_wait()
+    {
+        var rig = new FencingRig(3);
+        rig.Disturb(rig[1], 3, cuts: true);
+
+        Assert.False(Waits(rig));
+    }
+
+    private static bool Waits(FencingRig rig) => rig[1].Node.WaitsToLeave(rig.Cluster.Now);
+}
