@@ -208,6 +208,11 @@ internal sealed class FenceSupervisor(
     {
         // A target that answers was not switched off, and a level that has yet to be tried may give evidence.
         MonotonicTime heard = MonotonicTime.Max(log.HeardAt(operation.Node), log.Status.LeaderSince);
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.LeaveDrilledOff))
+        {
+            heard = now;
+        }
+
         if (DrillUndo.LevelOf(operation) is { } drilled
             && operation.Node != self
             && now >= heard + settings.Timing.Lease

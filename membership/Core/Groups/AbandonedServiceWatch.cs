@@ -30,6 +30,11 @@ internal sealed class AbandonedServiceWatch(
             return;
         }
 
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.KeepAbandonedService))
+        {
+            return;
+        }
+
         _lookAt = now + s_interval;
         SortedDictionary<ulong, (MonotonicTime Since, PenaltyTurn Turn)> waits = [];
         foreach (SavedService service in state.Services)

@@ -42,6 +42,11 @@ public sealed partial class ClusterNode
 
     private void TakeRestartPoint(MonotonicTime now)
     {
+        if (Mutants.IsOn(_options.RestartMutations, RestartMutations.TakeStalePoint) && _options.RestartPoint is { } stale)
+        {
+            _continuation = (stale.CommitIndex, now);
+        }
+
         if (IsResuming && _options.RestartPoint is { } point && now < point.ValidUntil
             && (point.Term, point.LastIndex) == (Log.Status.Term, Log.Status.LastIndex) && point.CommitIndex <= point.LastIndex)
         {
@@ -52,6 +57,11 @@ public sealed partial class ClusterNode
     /// <summary>For one of two nodes whose peer fails before it has confirmed that this process holds all commits.</summary>
     private void ContinueInStep(MonotonicTime now)
     {
+        if (Mutants.IsOn(_options.RestartMutations, RestartMutations.InStepBeforeJoin))
+        {
+            Log.ContinueInStep(State.AppliedIndex, now);
+        }
+
         // This process proposed its join, so all that was committed before it started precedes that entry.
         if (_isMember && _settings.Values.Quorum.TwoNode && !Log.Status.IsInStep)
         {

@@ -46,8 +46,26 @@ public enum RestartMutations
     /// <summary>Let a node in maintenance fence a peer that may be running (breaks L7).</summary>
     FenceFromMaintenance = 1 << 12,
 
+    /// <summary>Leave a restart point although the peer may continue alone (breaks S1).</summary>
+    PointFromMaintenance = 1 << 13,
+
+    /// <summary>Accept a restart point that has expired, or is of another log (breaks S1).</summary>
+    TakeStalePoint = 1 << 14,
+
+    /// <summary>Count a new daemon as in step before it has applied its own join (breaks S1).</summary>
+    InStepBeforeJoin = 1 << 15,
+
     /// <summary>Let a node in maintenance take over from a peer that may have continued alone (breaks S1).</summary>
     TakeOverLate = 1 << 16,
+
+    /// <summary>Continue without a peer in maintenance as soon as its lease is over (breaks S1).</summary>
+    LeaveBehindEarly = 1 << 17,
+
+    /// <summary>Go on answering as one of two nodes whose disk hangs (breaks L7).</summary>
+    NeverRetreat = 1 << 18,
+
+    /// <summary>Fall silent for a hung disk although the peer can't continue (breaks L7).</summary>
+    RetreatInVain = 1 << 19,
 
     /// <summary>Exit after leaving, although members need the vote (breaks L3).</summary>
     ExitWithVote = 1 << 20,
@@ -66,4 +84,10 @@ public enum RestartMutations
 
     /// <summary>As one of two nodes, give the leave up before the peer is back or fenced (breaks L7).</summary>
     StopWithoutPeer = 1 << 25,
+
+    /// <summary>Wait for ever for a start or stop that no supervisor finishes (breaks L7).</summary>
+    KeepAbandonedService = 1 << 26,
+
+    /// <summary>Leave the target of a failed drill off (breaks L7).</summary>
+    LeaveDrilledOff = 1 << 27,
 }

@@ -27,6 +27,16 @@ internal sealed class HungDiskRetreat(NodeId self, ClusterState state, TargetLev
 
         // A silence that ends the leases of both must lead somewhere.
         bool helps = !hasQuorum || (stall.CommitsStopped && !IsHung(stall, peer) && CanContinue(peer));
+        if (Mutants.IsOn(state.RestartMutations, RestartMutations.NeverRetreat))
+        {
+            helps = false;
+        }
+
+        if (Mutants.IsOn(state.RestartMutations, RestartMutations.RetreatInVain))
+        {
+            helps = true;
+        }
+
         _since = helps ? _since ?? now : null;
         IsSilent |= now > _since + s_patience;
     }

@@ -20,7 +20,13 @@ internal sealed partial class TwoNodeStandoff
             return null;
         }
 
-        return maintenance.MayLeaveBehind && now > silence.Since + maintenance.Wait && now > Over(_partner)
+        TimeSpan wait = maintenance.Wait;
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.LeaveBehindEarly))
+        {
+            wait = TimeSpan.Zero;
+        }
+
+        return maintenance.MayLeaveBehind && now > silence.Since + wait && now > Over(_partner)
             && !HasQuorum(now) && Opponent(now) is null && MayAct(_partner, ownLife)
                 ? state.FindNode(_partner)
                 : null;

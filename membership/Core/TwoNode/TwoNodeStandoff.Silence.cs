@@ -37,8 +37,15 @@ internal sealed partial class TwoNodeStandoff
     public void MetBefore(NodeId peer, MonotonicTime now) => _heard.TryAdd(peer, now);
 
     /// <summary>Whether the peer can commit nothing without this node, unless it has this machine stopped.</summary>
-    public bool HoldsAllCommits(Incarnation ownLife) =>
-        Other() is { IsNone: false } peer && MayAct(peer, ownLife) && !maintenance.MayBeLeftBehind;
+    public bool HoldsAllCommits(Incarnation ownLife)
+    {
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.PointFromMaintenance) && maintenance.MayBeLeftBehind)
+        {
+            return true;
+        }
+
+        return Other() is { IsNone: false } peer && MayAct(peer, ownLife) && !maintenance.MayBeLeftBehind;
+    }
 
     bool IDuty.IsIdle => !_retreat.IsSilent;
 

@@ -229,9 +229,9 @@ public class DetectorTests
         return new Protocol.Command { Proposer = leader, RequiredLevel = FeatureLevels.Membership, ClusterAssemble = assemble };
     }
 
-    internal static NodeDriver ThreeUp(out Incarnation two, out Incarnation three)
+    internal static NodeDriver ThreeUp(out Incarnation two, out Incarnation three, RestartMutations work = default)
     {
-        NodeDriver driver = new();
+        NodeDriver driver = new(work: work);
         driver.Run(TimeSpan.FromMilliseconds(20));
         two = driver.Join(2);
         three = driver.Join(3);

@@ -6,13 +6,7 @@ namespace Cluster.Membership.Tests;
 /// <summary>The leader drives a drill.</summary>
 public sealed class DrillStewardTests
 {
-    private readonly ReplicatedFencing _cluster = new();
-
-    public DrillStewardTests()
-    {
-        _cluster.Put(StateDriver.Device("bmc", "n3"));
-        _cluster.Put(DrillBench.Pdu());
-    }
+    private ReplicatedFencing _cluster = WithDevices(RestartMutations.None);
 
     private FenceDrill Drill => _cluster.State.Drills.All.Last();
 
@@ -38,11 +32,16 @@ public sealed class DrillStewardTests
         Assert.Equal([1, 2], _cluster.Operation.Attempts.Select(attempt => attempt.Level));
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
-    [InlineData(true, AttemptAction.SwitchOn)]
-    [InlineData(false, AttemptAction.SwitchOff)]
-    public void A_silent_target_that_no_level_proves_off_is_switched_on_without_evidence(bool isSilent, AttemptAction next)
+    [InlineData(true, AttemptAction.SwitchOn, RestartMutations.None)]
+    [InlineData(false, AttemptAction.SwitchOff, RestartMutations.None)]
+    [InlineData(true, AttemptAction.SwitchOff, RestartMutations.LeaveDrilledOff)]
+    public void A_silent_target_that_no_level_proves_off_is_switched_on_without_evidence(
+        bool isSilent, AttemptAction next, RestartMutations mutant)
     {
+        _cluster = WithDevices(mutant);
         RunToAttempt(level: 1);
         if (isSilent)
         {
@@ -97,6 +96,14 @@ public sealed class DrillStewardTests
 
         Assert.Equal(DrillPhase.DrillFencing, Drill.Phase);
         Assert.StartsWith("level 1 has given no result", Drill.Cause, StringComparison.Ordinal);
+    }
+
+    private static ReplicatedFencing WithDevices(RestartMutations mutant)
+    {
+        ReplicatedFencing cluster = new(work: mutant);
+        cluster.Put(StateDriver.Device("bmc", "n3"));
+        cluster.Put(DrillBench.Pdu());
+        return cluster;
     }
 
     private void RunToAttempt(int level)

@@ -19,7 +19,8 @@ internal sealed class NodeDriver
         TimeSpan selfFencing = default,
         bool canBeFenced = false,
         long startedAtUnixMs = 0,
-        ToleranceMutations mutations = default)
+        ToleranceMutations mutations = default,
+        RestartMutations work = default)
     {
         prepare?.Invoke(Log);
         Timing = timing ?? new MembershipTiming { StartupGrace = TimeSpan.Zero };
@@ -31,6 +32,7 @@ internal sealed class NodeDriver
                 Nodes = [new(new(1), "n1"), new(new(2), "n2"), new(new(3), "n3")],
                 Nonce = 42,
                 ToleranceMutations = mutations,
+                RestartMutations = work,
                 BootId = "boot-1",
                 SelfFencing = selfFencing,
                 FeatureLevel = selfFencing > TimeSpan.Zero ? FeatureLevels.Fencing : FeatureLevels.Understood,

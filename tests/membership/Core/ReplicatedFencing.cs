@@ -10,9 +10,9 @@ internal sealed class ReplicatedFencing
     public static readonly AttemptOutcome Unreachable = new(false, Evidence.None, "unreachable", "", "bmc", TimeSpan.Zero);
     private readonly SortedDictionary<uint, Incarnation> _lives = [];
 
-    public ReplicatedFencing(FencingSettings? settings = null)
+    public ReplicatedFencing(FencingSettings? settings = null, RestartMutations work = default)
     {
-        Driver = DetectorTests.ThreeUp(out Incarnation two, out Incarnation three);
+        Driver = DetectorTests.ThreeUp(out Incarnation two, out Incarnation three, work);
         _lives[2] = two;
         _lives[3] = three;
         Run(0.3);

@@ -17,15 +17,34 @@ public sealed class TwoNodeDiskTests
         Assert.DoesNotContain(rig.Orders, each => each.By == rig[node]);
     }
 
-    [Fact]
-    public void Both_keep_their_leases_if_a_kubelet_would_hold_the_fence()
+    [Tier(Tier.Shipped)]
+    [Sample]
+    [Theory]
+    [InlineData(RestartMutations.None)]
+    [InlineData(RestartMutations.NeverRetreat)]
+    public void The_fence_needs_the_silence_of_that_node(RestartMutations mutant)
     {
-        var rig = new FencingRig(kubelet: "192.0.2.1:10250");
+        var rig = new FencingRig(work: mutant);
+        rig[2].HangDisk();
+        rig.Cluster.Submit(rig.Cluster.Leader);
+        rig.Run(50);
+
+        Assert.Equal(mutant == RestartMutations.None, rig.Orders.Count > 0);
+    }
+
+    [Tier(Tier.Shipped)]
+    [Sample]
+    [Theory]
+    [InlineData(RestartMutations.None)]
+    [InlineData(RestartMutations.RetreatInVain)]
+    public void Both_keep_their_leases_if_a_kubelet_would_hold_the_fence(RestartMutations mutant)
+    {
+        var rig = new FencingRig(work: mutant, kubelet: "192.0.2.1:10250");
         rig[2].HangDisk();
         rig.Cluster.Submit(rig.Cluster.Leader);
         rig.Run(60);
 
-        Assert.Empty(rig.Cluster.WithoutLease);
+        Assert.Equal(mutant == RestartMutations.None, rig.Cluster.WithoutLease.Count == 0);
     }
 
     [Fact]

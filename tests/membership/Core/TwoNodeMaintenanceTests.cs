@@ -41,6 +41,20 @@ public sealed class TwoNodeMaintenanceTests
         Assert.Equal(mutant == RestartMutations.None, !seen.Contains((true, true)));
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
+    [Theory]
+    [InlineData(RestartMutations.None)]
+    [InlineData(RestartMutations.PointFromMaintenance)]
+    public void A_node_that_may_be_left_behind_leaves_no_restart_point(RestartMutations mutant)
+    {
+        FencingRig rig = Maintain(2, mutant);
+        rig[2].Node.PrepareRestart(TimeSpan.FromSeconds(15), rig.Cluster.Now);
+        rig.Run(1);
+
+        Assert.Equal(mutant == RestartMutations.None, rig[2].Node.RestartPointAt(rig.Cluster.Now) is null);
+    }
+
     [Fact]
     public void A_confirmation_does_not_replace_a_reading_in_time()
     {

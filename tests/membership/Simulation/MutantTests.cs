@@ -72,7 +72,8 @@ public sealed class MutantTests
         AssertCovered(mutant => mutant.Raft);
         AssertCovered(mutant => mutant.Membership);
         AssertCovered(
-            mutant => mutant.Restart, typeof(PlannedWorkTests), typeof(TwoNodeMaintenanceTests), typeof(TwoNodeLeaveTests));
+            mutant => mutant.Restart, typeof(PlannedWorkTests), typeof(TwoNodeMaintenanceTests), typeof(TwoNodeLeaveTests),
+            typeof(TwoNodeDiskTests), typeof(RestartPointTests), typeof(DrillStewardTests));
         AssertCovered(mutant => mutant.Kernel);
         AssertCovered(mutant => mutant.Petting);
         AssertCovered(mutant => mutant.Tolerance, typeof(CutWitnessTests));

@@ -4,7 +4,7 @@ using Cluster.Tests.Support.Matrix;
 
 namespace Cluster.Simulation;
 
-/// <content>Mutants that the oracle of the matrix catches, each by another of its rules.</content>
+/// <content>Mutants that a cell of the matrix shows. They cover each rule of its oracle.</content>
 internal sealed partial record Mutant
 {
     /// <summary>The cell that shows it; null for a mutant that random worlds show.</summary>
@@ -28,6 +28,17 @@ internal sealed partial record Mutant
             with { Shell = ShellMistake.SayHealthy },
         InCell("remedy-withheld", "names no way out of a wait", Breach.NoWayOut, Work.Maintenance, FaultKind.Hang)
             with { Shell = ShellMistake.GiveNoRemedy },
+        new("abandoned-stop-awaited", "L7", "waits for ever for a stop that no supervisor finishes")
+        {
+            Cell = new(Shape.TwoAndArbiter, Work.Move, FaultKind.SupervisorDeath, Target.Worked, Phase.Start, IsPermanent: true),
+            Symptom = Cell.Word(Breach.ServiceDown),
+            Restart = RestartMutations.KeepAbandonedService,
+        },
+        new("left-behind-early", "two-node", "continues without a peer in maintenance that may still take over")
+        {
+            Cell = new(Shape.Two, Work.SilentMaintenance, FaultKind.None, Target.Worked, Phase.Start, IsPermanent: false),
+            Restart = RestartMutations.LeaveBehindEarly,
+        },
     ];
 
     private static Mutant InCell(string name, string mistake, Breach breach, Work work, FaultKind fault)

@@ -8,7 +8,8 @@ namespace Cluster.Simulation.Checkers;
 /// <summary>
 /// Two-node mode: one of two voters has the other switched off only if it has met it since it started, goes on alone only when the other was really
 /// stopped after that was ordered, and where failures come one at a time never are both switched off by each other.
-/// A restart in place is no new start. A node in maintenance may lose its vote unstopped, and S1 shows that it loses no entry.
+/// A restart in place is no new start. A node in maintenance may lose its vote unstopped after a long silence, and S1 shows that
+/// it loses no entry.
 /// </summary>
 internal sealed class StandoffChecker(World world) : Checker(world)
 {
@@ -28,7 +29,7 @@ internal sealed class StandoffChecker(World world) : Checker(world)
             return;
         }
 
-        if (!executor.HasMet(target.Id.Value) && !executor.IsRestartedInPlace)
+        if (!executor.Remembers(target.Id.Value))
         {
             Fail($"{executor.Machine.Name} has {target.Name} switched off from boot: it has not met it since it started");
         }
@@ -73,7 +74,7 @@ internal sealed class StandoffChecker(World world) : Checker(world)
             Machine other = World.MachineOf(_voters.First(voter => voter != changed.Voters[0]));
             bool wasOrdered = _ordered.TryGetValue($"{alone.Name} {other.Name}", out (bool WasOn, int Boot) then);
             bool isOffByWord = !other.IsOn && at.Core.State.FindNode(other.Id) is { } record && World.Checks.Facts.IsConfirmed(record.Incarnation.Value);
-            bool isLeftBehind = at.Core.State.FeatureLevel >= FeatureLevels.Intent
+            bool isLeftBehind = at.Core.State.FeatureLevel >= FeatureLevels.Intent && alone.HasOutwaitedPeer
                 && _maintainedUntil.GetValueOrDefault(other.Id.Value) >= World.Now;
             if (!isLeftBehind && !isOffByWord && (!wasOrdered || (then.WasOn && other.IsOn && other.Boot == then.Boot)))
             {

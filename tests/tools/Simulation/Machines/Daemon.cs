@@ -20,6 +20,8 @@ internal sealed class Daemon : HostProcess
     private readonly List<ToyLockHolder> _attached = [];
     private readonly Dictionary<uint, long> _heardAt = [];
     private readonly SortedDictionary<uint, int> _words = [];
+    private readonly SortedDictionary<uint, MonotonicTime> _wordAt = [];
+    private readonly Daemon? _predecessor;
     private bool _isResuming;
 
     public Daemon(World world, Machine machine, int life, ulong nonce, RecoveredLog recovered, RandomStream random, Incarnation resumes = default)
@@ -29,7 +31,10 @@ internal sealed class Daemon : HostProcess
         _random = random;
         Machine = machine;
         Nonce = nonce;
-        IsRestartedInPlace = resumes != Incarnation.None && machine.Clock.Now < machine.RestartPoint?.ValidUntil;
+        _predecessor = resumes != Incarnation.None && machine.OrderlyExit is { } exit && machine.Clock.Now < exit.GraceEnd
+            ? exit.Daemon
+            : null;
+        IsRestartedInPlace = _predecessor is not null && machine.RestartPoint is not null;
         _isResuming = resumes != Incarnation.None;
         StoredTiming stored = machine.Timing ??= StoredTiming.Configured(world.Plan.Timing);
         MembershipTiming timing = stored.Timing;
@@ -88,7 +93,8 @@ internal sealed class Daemon : HostProcess
                 Resumes = resumes,
                 RestartPoint = machine.RestartPoint,
             },
-            new ObservedLog(raft, entry => world.Checks.Committed(this, entry), meta => world.Checks.Restored(this, meta)),
+            new ObservedLog(
+                raft, entry => world.Checks.Committed(this, entry), meta => world.Checks.Restored(this, meta), GoesWithout),
             now,
             WallClockMs(world.Now));
         machine.Disk.Synced = ticket => Input(at => Core.Persisted(ticket, at));
@@ -161,6 +167,9 @@ internal sealed class Daemon : HostProcess
     /// <summary>Whether this life of the process has ever heard a node.</summary>
     public bool HasMet(uint node) => _heardAt.ContainsKey(node);
 
+    /// <summary>The same, or it follows such a daemon through restarts in place.</summary>
+    public bool Remembers(uint node) => HasMet(node) || (IsRestartedInPlace && _predecessor!.Remembers(node));
+
     /// <summary>For how long it has not heard a node; null if it never has.</summary>
     public TimeSpan? SilenceOf(uint node) => HasMet(node) ? TimeSpan.FromTicks((_world.Now - _heardAt[node]) / 100) : null;
 
@@ -212,6 +221,17 @@ internal sealed class Daemon : HostProcess
     {
         _heardAt[node] = _world.Now;
         _words[node] = WordsOf(node) + (takesPart ? 1 : 0);
+        if (takesPart)
+        {
+            _wordAt[node] = Machine.Clock.Now;
+        }
+    }
+
+    private void GoesWithout(NodeId peer)
+    {
+        MembershipTiming timing = Core.Settings.Timing;
+        TimeSpan silence = _wordAt.TryGetValue(peer.Value, out MonotonicTime at) ? Machine.Clock.Now - at : TimeSpan.Zero;
+        Machine.HasOutwaitedPeer = silence >= timing.Tolerance && silence >= 2 * timing.Lease;
     }
 
     protected override void CarryOut()

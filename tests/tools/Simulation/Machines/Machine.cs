@@ -209,6 +209,12 @@ internal sealed partial class Machine : Host
     /// <summary>What the last daemon has left for the next one.</summary>
     public RestartPoint? RestartPoint { get; set; }
 
+    /// <summary>The last daemon, if it has exited for a restart in place. The product has no say in this.</summary>
+    public (Daemon Daemon, MonotonicTime GraceEnd)? OrderlyExit { get; set; }
+
+    /// <summary>When it last went on alone, its peer had been silent for the tolerance, and for two leases.</summary>
+    public bool HasOutwaitedPeer { get; set; }
+
     public void StartHolder(string group) => _processes.Add(new ToyLockHolder(_world, this, group, ++_processIds, Random.Next()));
 
     public void Forget(ToyLockHolder holder) => _processes.Remove(holder);
@@ -240,7 +246,7 @@ internal sealed partial class Machine : Host
         {
             IsAnnounced = resumes != Incarnation.None && _newestOfBoot!.IsAnnounced,
         };
-        (_newestOfBoot, RestartPoint) = (daemon, null);
+        (_newestOfBoot, RestartPoint, OrderlyExit) = (daemon, null, null);
         Watchdog?.Arm(daemon);
 
         // A client that finds another life of the daemon behind the socket must end its stays, unless that resumes their incarnation.

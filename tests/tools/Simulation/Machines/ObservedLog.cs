@@ -3,7 +3,8 @@ using Cluster.Consensus;
 namespace Cluster.Simulation.Machines;
 
 /// <summary>Passes everything through to an engine and shows each newly committed entry to the checkers first.</summary>
-internal sealed class ObservedLog(IReplicatedLog inner, Action<LogEntry> committed, Action<SnapshotMeta> restored) : IReplicatedLog
+internal sealed class ObservedLog(
+    IReplicatedLog inner, Action<LogEntry> committed, Action<SnapshotMeta> restored, Action<NodeId> goesWithout) : IReplicatedLog
 {
     public EngineTraits Traits => inner.Traits;
 
@@ -104,6 +105,11 @@ internal sealed class ObservedLog(IReplicatedLog inner, Action<LogEntry> committ
     {
         int before = inner.Effects.Committed.Count;
         bool begun = inner.TryGoAlone(stopped, now, out refusal);
+        if (begun)
+        {
+            goesWithout(stopped);
+        }
+
         Show(before);
         return begun;
     }

@@ -46,6 +46,8 @@ internal sealed class DaemonRestart : MembershipFault
             else
             {
                 daemon.IsAnnounced = true;
+                TimeSpan announced = TimeSpan.FromMilliseconds(Math.Ceiling(grace.TotalMilliseconds));
+                daemon.Machine.OrderlyExit = (daemon, daemon.Machine.Clock.Now + announced);
                 daemon.Machine.RestartPoint = daemon.Core.RestartPointAt(daemon.Machine.Clock.Now);
                 daemon.Machine.CrashProcess(away, inOrder: true);
                 exited?.Invoke();
