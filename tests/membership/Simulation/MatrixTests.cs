@@ -40,6 +40,7 @@ public sealed class MatrixTests
     [InlineData("three/reboot/blocked-lock-port/bystander-of-leader/middle/permanent", "31")]
     [InlineData("two-and-arbiter/reboot/blocked-lock-port/leader/end/permanent", "53")]
     [InlineData("two/reboot/hung-disk/leader/before/passing", "53")]
+    [InlineData("two/remove-node/one-way-cut/worked-leader/before/passing", "41")]
     [InlineData("two/shutdown/daemon-hang/worked-leader/start/passing", "41")]
     [InlineData("two-and-arbiter/move/supervisor-death/worked/start/permanent", "23")]
     [InlineData("three/replace-node/cut/bystander/end/permanent", "23")]

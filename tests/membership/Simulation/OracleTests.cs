@@ -43,6 +43,26 @@ public sealed class OracleTests
     }
 
     [Fact]
+    public void An_unprepared_maintenance_excuses_other_names_only_while_its_node_is_faulty()
+    {
+        MachineObservation awaited = s_hung with { IsInMaintenance = true, IsUnprepared = true };
+
+        AssertExcused(Excuse.Unprepared, awaited, s_busy, s_blocked);
+        AssertBreach(Breach.LocksBlocked, awaited with { FaultLasts = false, TakesLocks = true }, s_busy, s_blocked);
+    }
+
+    [Fact]
+    public void The_winner_of_a_race_must_work_even_if_the_loser_had_a_passing_fault()
+    {
+        MachineObservation winner = s_busy with { Fault = FaultKind.OneWayCut, FaultLasts = true };
+        MachineObservation loser = s_blocked with { Fault = FaultKind.DaemonDeath, WasPoweredOff = true };
+
+        AssertExcused(Excuse.TwoNodeRace, winner, loser);
+        AssertBreach(Breach.LocksBlocked, winner with { TakesLocks = false }, loser);
+        AssertBreach(Breach.LocksBlocked, winner with { FaultLasts = false }, loser);
+    }
+
+    [Fact]
     public void A_dead_device_excuses_only_a_machine_that_needs_a_fence()
     {
         MachineObservation stuck = s_idle with { Fault = FaultKind.DeadBmc, FaultLasts = true, IsOwnLockStuck = true };
@@ -85,7 +105,9 @@ public sealed class OracleTests
     {
         MachineObservation dead = s_hung with { Fault = FaultKind.PowerLoss, IsOn = false, HasUnprovenDevice = true };
 
-        AssertExcused(Excuse.UnprovenDevice, dead, s_blocked, s_blocked);
+        AssertExcused(Excuse.UnprovenDevice, dead with { HadService = true, IsOwnLockStuck = true }, s_blocked, s_blocked);
+        AssertBreach(Breach.ServiceDown, dead, s_blocked, s_blocked);
+        AssertBreach(Breach.LocksNotFreed, dead, s_busy, s_blocked with { IsOwnLockStuck = true });
         AssertBreach(Breach.LocksBlocked, dead with { HasUnprovenDevice = false }, s_blocked, s_blocked);
         AssertBreach(Breach.LocksBlocked, s_hung with { HasUnprovenDevice = true }, s_blocked, s_blocked);
     }

@@ -117,6 +117,7 @@ internal sealed class CellRun
                 [.. _world.Members.Where(each => !_terminal.State.IsRemoved(each.Id)).Select(each => Observe(each, work, fault))];
             Judgement judgement = Oracle.Judge(new Observation(machines)
             {
+                Removed = _terminal.State.IsRemoved(fault.Target.Id) ? [ObserveRemoved(fault.Target)] : [],
                 IsTwoNode = _cell.Shape == Shape.Two && machines.Count(each => !each.HasNoVote) == 2,
                 IsAtOldLevel = _cell.Work == Work.Upgrade && _terminal.State.FeatureLevel < FeatureLevels.TestedPaths,
                 IsShutDown = work.IsShutDown,
@@ -137,6 +138,9 @@ internal sealed class CellRun
             _world.RunUntil(_world.Now + (wasGood ? Math.Max(0, left) : (_world.Now - began) / 4));
         }
     }
+
+    private MachineObservation ObserveRemoved(Machine target) =>
+        new(target.Name) { Fault = _cell.Fault, IsDrained = true, WasPoweredOff = target.WasSwitchedOff };
 
     // Whether a command without an answer took effect is looked up in the log's state, as an operator would.
     private MachineObservation Observe(Machine machine, PlannedWork work, CellFault fault)
@@ -160,6 +164,8 @@ internal sealed class CellRun
             IsLockdStopped = machine.IsLockdDisabled,
             IsDrained = isWorked && node.IsDraining && (work.WantsDrain || state.Drills.Running is not null),
             IsInMaintenance = isWorked && node.IsMaintained,
+            IsUnprepared = isWorked && work.IsUnprepared,
+            HadService = isWorked,
             HasNoVote = machine == _world.Machines[^1]
                 && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
             HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.All(each => each.IsOfFile),

@@ -25,6 +25,9 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
     /// <summary>The operator has asked for a drain, and has not been told that it has ended.</summary>
     public bool WantsDrain { get; private set; }
 
+    /// <summary>The maintenance was put into effect without its node, which was still a member.</summary>
+    public bool IsUnprepared { get; private set; }
+
     /// <summary>The fault strikes in the moment between the join of a third node and its promotion.</summary>
     public bool EndsBeforePromotion { get; private set; }
 
@@ -139,10 +142,36 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
             && Claim(worked, worked.Units is not { Supervisor.RunsService: true }, "the drained node runs the service");
     }
 
-    private bool Maintain() =>
-        Configure(new() { Maintenance = true, AwaitsNode = true })
-        && terminal.Until(() => terminal.State.FindNode(worked.Id) is { IsMaintenancePending: false }, seconds: 4)
-        && terminal.State.FindNode(worked.Id) is { IsMaintained: true };
+    /// <summary>As <c>MaintenanceStart</c>. The operator stops at its warning that the node is not prepared.</summary>
+    private bool Maintain()
+    {
+        Incarnation before = Incarnation.None;
+        if (!terminal.Ask(() => Request(awaitsNode: !IsSilent())))
+        {
+            return false;
+        }
+
+        terminal.Until(() => !Node().IsMaintenancePending || IsSilent(), seconds: 4);
+        bool hasFailed = Node().State is NodeLifeState.Down or NodeLifeState.Fenced || Node().Incarnation != before;
+        if (Node().IsMaintenancePending || (hasFailed && !Node().IsMaintained))
+        {
+            terminal.AskOnce(terminal.Asked, () => Request(awaitsNode: false));
+        }
+
+        return !IsUnprepared && Node() is { IsMaintained: true, IsMaintenancePending: false };
+
+        NodeRecord Node() => terminal.State.FindNode(worked.Id)!;
+
+        bool IsSilent() => Node() is not { State: NodeLifeState.Up, IsSuspect: false };
+
+        Command Request(bool awaitsNode)
+        {
+            before = Node().Incarnation;
+            IsUnprepared |= !awaitsNode && Node().State == NodeLifeState.Up;
+            NodeConfigure change = new() { Node = worked.Id.Value, Who = Who, Maintenance = true, AwaitsNode = awaitsNode };
+            return new Command { NodeConfigure = change };
+        }
+    }
 
     private bool Resume()
     {

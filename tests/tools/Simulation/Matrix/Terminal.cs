@@ -69,22 +69,29 @@ internal sealed class Terminal(World world)
         long end = world.Now + SimTime.Seconds(Patience);
         for (int turn = 0; world.Now < end; turn++, Wait(0.3))
         {
-            Machine machine = world.Members[turn % world.Members.Count];
-            if (machine.Daemon is { Paused: false } daemon && daemon.Core.IsQuorate(machine.Clock.Now))
+            if (AskOnce(world.Members[turn % world.Members.Count].Daemon, command))
             {
-                (Command sent, CommandOutcome? outcome) = (command(), null);
-                daemon.Submit(sent, answer => outcome = answer);
-                Until(() => outcome is not null || !daemon.Alive, 5);
-                world.Trace.Line(machine.Number, $"operator: {sent}: {outcome?.Code} {outcome?.Detail}");
-                (Asked, Outcome) = (daemon, outcome);
-                if (outcome is { Accepted: true })
-                {
-                    return true;
-                }
+                return true;
             }
         }
 
         return false;
+    }
+
+    /// <summary>The command is made only if the daemon answers and has quorum.</summary>
+    public bool AskOnce(Daemon? daemon, Func<Command> command)
+    {
+        if (daemon is not { Alive: true, Paused: false } || !daemon.Core.IsQuorate(daemon.Machine.Clock.Now))
+        {
+            return false;
+        }
+
+        (Command sent, CommandOutcome? outcome) = (command(), null);
+        daemon.Submit(sent, answer => outcome = answer);
+        Until(() => outcome is not null || !daemon.Alive, 5);
+        world.Trace.Line(daemon.Machine.Number, $"operator: {sent}: {outcome?.Code} {outcome?.Detail}");
+        (Asked, Outcome) = (daemon, outcome);
+        return outcome is { Accepted: true };
     }
 
     /// <summary>Lists a spare machine as a node, and defines its fence device.</summary>

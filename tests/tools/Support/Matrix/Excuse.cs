@@ -23,4 +23,7 @@ public enum Excuse
 
     /// <summary>Below feature level 13, no witness counts in the choice between two ends of a lock link.</summary>
     OldLevel,
+
+    /// <summary>A node failed before it had prepared for its maintenance, and the command has warned of that.</summary>
+    Unprepared,
 }

@@ -27,6 +27,12 @@ public sealed record MachineObservation(string Name)
     /// <summary>The operator has put it into maintenance.</summary>
     public bool IsInMaintenance { get; init; }
 
+    /// <summary>That took effect before it had prepared.</summary>
+    public bool IsUnprepared { get; init; }
+
+    /// <summary>It ran the service when the work began.</summary>
+    public bool HadService { get; init; }
+
     /// <summary>It is new, and has never joined, or the fault struck between its join and its promotion.</summary>
     public bool HasNoVote { get; init; }
 

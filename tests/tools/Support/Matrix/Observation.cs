@@ -4,6 +4,9 @@ namespace Cluster.Tests.Support.Matrix;
 /// <param name="Machines">The machines of the cluster, without those that were removed.</param>
 public sealed record Observation(IReadOnlyList<MachineObservation> Machines)
 {
+    /// <summary>The machines that were removed. One may have won a fence race before.</summary>
+    public IReadOnlyList<MachineObservation> Removed { get; init; } = [];
+
     /// <summary>The cluster was set up in two-node mode, and has two machines.</summary>
     public bool IsTwoNode { get; init; }
 

@@ -14,10 +14,12 @@ public static class Oracle
         IReadOnlyList<MachineObservation> all = seen.Machines;
         Note(seen.ServiceRanTwice, Breach.ServiceTwice, "the service ran on two machines");
         Note(seen.FalseAnswer is not null, Breach.FalseAnswer, $"{seen.FalseAnswer}");
-        foreach (MachineObservation machine in all.Where(each => each.WasPoweredOff && !MayLosePower(each)))
+        foreach (MachineObservation machine in all.Where(each => each.WasPoweredOff))
         {
+            // A loser stays behind the cut, even if a fault of its own has passed.
             Excuse? race = LostRace(seen, machine) ? Excuse.TwoNodeRace : null;
-            Note(true, Breach.WrongPowerOff, $"{machine.Name} was powered off", race);
+            bool counts = !MayLosePower(machine) || (race is not null && !machine.FaultLasts);
+            Note(counts, Breach.WrongPowerOff, $"{machine.Name} was powered off", race);
         }
 
         Note(seen.Unanswered is not null, Breach.NoAnswer, $"{seen.Unanswered} has not ended");
@@ -33,9 +35,10 @@ public static class Oracle
             all = [.. all.Select(each => each with { Fault = FaultKind.Cut, FaultLasts = each.WasPoweredOff || each.HasNoVote })];
         }
 
-        bool isUnproven = all.Any(each => each is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, WasPoweredOff: false });
-        Excuse? outage = Outage(all, seen.IsTwoNode) ?? (isUnproven ? Excuse.UnprovenDevice : null);
-        Excuse? wait = all.Select(Wait).FirstOrDefault(excuse => excuse is not null);
+        Excuse? outage = Outage(all, seen.IsTwoNode);
+        Excuse? halt = all.Select(Halt).FirstOrDefault(excuse => excuse is not null);
+        Excuse? wait = all.Where(each => each.HadService || !IsUnproven(each)).Select(Wait)
+            .FirstOrDefault(excuse => excuse is not null);
         bool hasBrokenEndWon = all.Any(each => each is { Fault: FaultKind.BlockedLockPort, FaultLasts: true, TakesLocks: true });
         Excuse? tie = !hasBrokenEndWon ? null
             : all.Count(each => !each.IsAbsent) == 2 ? Excuse.TwoNodeRace
@@ -46,12 +49,16 @@ public static class Oracle
         bool isServed = all.Any(each => each.RunsService);
         foreach (MachineObservation machine in workers.Where(each => !each.IsLockdStopped))
         {
-            Note(!machine.TakesLocks, Breach.LocksBlocked, $"{machine.Name} can't take unused names", outage ?? tie);
+            Note(!machine.TakesLocks, Breach.LocksBlocked, $"{machine.Name} can't take unused names", outage ?? halt ?? tie);
         }
 
         foreach (MachineObservation machine in all.Where(each => each.IsOwnLockStuck))
         {
-            Note(hasLockers, Breach.LocksNotFreed, $"the lock of {machine.Name} is stuck", outage ?? Wait(machine));
+            // A lock space that waits takes no lock from a sound holder, but hands none on.
+            bool hasLostIt = machine.HasBootedSinceFault || machine.Fault != FaultKind.None
+                || (seen.IsTwoNode && all.Any(each => each.IsAbsent));
+            Excuse? excuse = outage ?? Wait(machine) ?? (hasLostIt ? halt : null);
+            Note(hasLockers, Breach.LocksNotFreed, $"the lock of {machine.Name} is stuck", excuse);
         }
 
         Note(!isServed, Breach.ServiceDown, "the service runs nowhere", outage ?? (workers.Length == 0 ? Excuse.NoPlace : wait));
@@ -85,7 +92,7 @@ public static class Oracle
         || machine.Fault is not (FaultKind.None or FaultKind.Pause or FaultKind.DeadBmc or FaultKind.ClientPause);
 
     private static bool LostRace(Observation seen, MachineObservation loser) =>
-        (seen.IsTwoNode || loser.WasPoweredOffAsOneOfTwo) && seen.Machines.Any(winner =>
+        (seen.IsTwoNode || loser.WasPoweredOffAsOneOfTwo) && seen.Machines.Concat(seen.Removed).Any(winner =>
             winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut, WasPoweredOff: false }
             && (loser.IsDrained || loser.WasPoweredOffBeforeWork || !(winner.IsDrained || winner.IsInMaintenance)));
 
@@ -104,11 +111,23 @@ public static class Oracle
         return 2 * present.Sum(each => each.Votes) <= voters.Sum(each => each.Votes) ? Excuse.NoMajority : null;
     }
 
+    private static bool IsUnproven(MachineObservation machine) =>
+        machine is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, WasPoweredOff: false, IsArbiter: false };
+
+    /// <summary>Why the whole lock space may wait for a machine.</summary>
+    private static Excuse? Halt(MachineObservation machine) => Wait(machine) switch
+    {
+        Excuse.UnprovenDevice => Excuse.UnprovenDevice,
+        Excuse.InMaintenance when machine.IsUnprepared => Excuse.Unprepared,
+        _ => null,
+    };
+
     /// <summary>Why what a machine held may stay blocked.</summary>
     private static Excuse? Wait(MachineObservation machine) => machine switch
     {
         { IsInMaintenance: true } when machine.IsAbsent || !machine.IsSound => Excuse.InMaintenance,
         { Fault: FaultKind.DeadBmc, FaultLasts: true } when machine.IsAbsent || machine.IsFenceRequested => Excuse.NoEvidence,
+        _ when IsUnproven(machine) => Excuse.UnprovenDevice,
         _ => null,
     };
 }
