@@ -29,6 +29,14 @@ public class TortureRuleTests
     public void A_machine_that_was_reported_idle_does_no_work(string lines, bool isFalse) =>
         Assert.Equal(isFalse, Read(lines).FalseAnswer is not null);
 
+    [Theory]
+    [InlineData("n1 fenced", true)]
+    [InlineData("n1 fenced,n2 announced", true)]
+    [InlineData("n2 announced", false)]
+    [InlineData("n1 fenced,n2 announced,n1 fenced,n2 announced", false)]
+    public void A_fence_precedes_the_work_only_until_its_first_step_has_succeeded(string lines, bool precedes) =>
+        Assert.Equal(precedes, Read(lines).WasFencedBefore("n1", "n2", "announced"));
+
     [Fact]
     public void A_sample_has_both_engines_and_pairs_and_each_kind_of_round_can_be_replayed()
     {

@@ -11,6 +11,7 @@ public sealed class Journal
 
     private readonly Dictionary<string, (string Machine, string Grant, ulong Token)> _holders = [];
     private readonly HashSet<string> _grants = [];
+    private readonly Dictionary<string, int> _first = [];
     private readonly Dictionary<string, int> _latest = [];
     private readonly Dictionary<string, string> _idle = [];
 
@@ -33,12 +34,18 @@ public sealed class Journal
     /// <summary>Whether a machine has written a word, or "use NAME", after a position.</summary>
     public bool Has(string machine, string what, int after = 0) => _latest.GetValueOrDefault($"{machine} {what}") > after;
 
+    /// <summary>Whether a machine was fenced, and not since another first wrote a word.</summary>
+    public bool WasFencedBefore(string machine, string other, string what) =>
+        Has(machine, "fenced") && !Has(machine, "fenced", _first.GetValueOrDefault($"{other} {what}", int.MaxValue));
+
     /// <exception cref="InvalidOperationException">No machine writes such a line.</exception>
     public void Add(string line)
     {
         string[] words = line.Split(' ');
         string machine = words[0];
-        _latest[string.Join(' ', words.Take(3))] = ++Position;
+        string key = string.Join(' ', words.Take(3));
+        _latest[key] = ++Position;
+        _first.TryAdd(key, Position);
         switch (words[1..])
         {
             case ["use", Service, string copy]:
@@ -59,7 +66,7 @@ public sealed class Journal
             case ["struck"]:
                 FirstFault ??= Position;
                 break;
-            case ["granted" or "refused" or "fenced"]:
+            case ["granted" or "refused" or "fenced" or "announced"]:
                 break;
             default:
                 throw new InvalidOperationException($"line {Position} of the journal is not understood: {line}");

@@ -40,6 +40,9 @@ internal sealed class Machine(NodeDefinition node)
     /// <summary>Null likewise.</summary>
     public bool? IsInMaintenance { get; set; } = false;
 
+    /// <summary>The command has warned that it is not prepared for its maintenance.</summary>
+    public bool IsUnprepared { get; set; }
+
     /// <summary>Its service manager has started.</summary>
     public bool HasBooted => Directory.Exists(PathOf("run/units")) && node.Power.IsOn;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cluster.Api.Contract;
+using Cluster.Membership;
 using Cluster.Tests.Support.Matrix;
 
 namespace Cluster.Benchmarks.Torture;
@@ -48,6 +49,8 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
         return new Observation([.. counted.Select(Observe)])
         {
             IsTwoNode = cell.Shape == Shape.Two && room.Members.Count(HasWorked) == 2,
+            Removed = worked.IsMember ? [] : [Observe(worked) with { IsDrained = true }],
+            IsAtOldLevel = cell.Work == Work.Upgrade && newest is { FeatureLevel: < FeatureLevels.TestedPaths },
 
             // A shutdown goes on after its command has given up, and the end of a blackout is a cold start.
             IsShutDown = cell.Work == Work.Shutdown
@@ -68,6 +71,8 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
             Work work = machine == worked ? cell.Work : Work.None;
             bool lasts = machine.FaultLasts();
             bool hadLock = !machine.IsArbiter && machine.Node.Id <= cell.Machines;
+            bool lacksVote = status is not null && !status.Quorum.Voters.Contains(name);
+            bool isThird = cell is { Work: Work.ReplaceNode, Machines: 3, Phase: Phase.End } && machine == room.Machines[^1];
             return new MachineObservation(name)
             {
                 IsArbiter = machine.IsArbiter,
@@ -78,11 +83,19 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                 IsLockdStopped = work == Work.LockdStop && machine.HasStopped(Machine.Lockd),
                 IsDrained = machine.IsDrained ?? (listed is { Draining: true }),
                 IsInMaintenance = machine.IsInMaintenance ?? (listed is { Maintenance: true }),
-                HasNoVote = !machine.IsMember || !HasWorked(machine),
+                IsUnprepared = machine.IsUnprepared,
+                HadService = machine == worked,
+                HasNoVote = !machine.IsMember || !HasWorked(machine) || (isThird && lacksVote),
                 Votes = work == Work.Votes && !isWorkDone && listed is not null ? listed.Votes : 1,
-                HasBootedSinceFault = journal.FirstFault is { } struck && journal.Has(name, "boot", struck),
+                HasBootedSinceFault = journal.FirstFault is { } struck
+                    && (journal.Has(name, "boot", struck) || (cell.Work == Work.ColdStart && lacksVote)),
+
+                // The cell's fault strikes with the command's answer at the latest, which does not wait for a probe.
+                HasUnprovenDevice = work == Work.Devices,
                 IsFenceRequested = work == Work.Drill,
                 WasPoweredOff = journal.Has(name, "fenced"),
+                WasPoweredOffBeforeWork = journal.WasFencedBefore(name, worked.Name, "announced"),
+                WasPoweredOffAsOneOfTwo = cell.Shape == Shape.Two && journal.WasFencedBefore(name, "n3", "granted"),
                 TakesLocks = journal.Has(name, "granted", since) && !journal.Has(name, "refused", since),
                 IsOwnLockStuck = hadLock && !(lasts && machine.Fault == FaultKind.ClientPause)
                     && !room.Machines.Any(each => journal.Has(each.Name, $"use {name}", since)),

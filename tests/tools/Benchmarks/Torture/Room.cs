@@ -21,6 +21,7 @@ internal sealed class Room : IAsyncDisposable
     private readonly HttpClient _http;
     private readonly StreamReader _lines;
     private string _partialLine = "";
+    private string _said = "";
 
     private Room(RoundPlan plan, NamespaceNetwork network, LocalCluster cluster)
     {
@@ -105,11 +106,17 @@ internal sealed class Room : IAsyncDisposable
     public static Task<bool> WithinAsync(int seconds, Func<bool> condition) =>
         WithinAsync(seconds, () => Task.FromResult(condition()));
 
-    /// <summary>Adds to <c>story.log</c>, with the time as the daemons log it.</summary>
+    /// <summary>Adds to <c>story.log</c>, with the time as the daemons log it. A repetition is left out.</summary>
     public void Say(string text)
     {
         lock (_story)
         {
+            if (text == _said)
+            {
+                return;
+            }
+
+            _said = text;
             File.AppendAllText(Path.Combine(Folder, "story.log"), $"{DateTime.UtcNow:HH:mm:ss.fff} {text.TrimEnd()}\n");
         }
     }

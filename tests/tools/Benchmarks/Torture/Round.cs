@@ -47,6 +47,7 @@ internal static class Round
         string notes = (isWorkDone ? "" : "; the work was not completed") + (faults.HasMissed ? "; a fault found no victim" : "");
         RoundResult result = new(judgement.Passes && journal.Violation is null, journal.Violation ?? $"{judgement}{notes}")
         {
+            IsJudged = true,
             Grants = journal.Grants,
             Excuses = judgement.Excuses,
         };

@@ -16,6 +16,9 @@ internal sealed class Terminal(Room room, Machine worked)
 
     public string? Unanswered { get; private set; }
 
+    /// <summary>What the last command has printed.</summary>
+    public string Printed { get; private set; } = "";
+
     /// <summary>Runs a command on the machine that is least likely to fail, and tells whether it succeeded.</summary>
     public Task<bool> TypeAsync(string command) =>
         TypeAsync(room.Members.OrderBy(each => (each.IsStopped, each.IsTarget, each == worked)).First(), command);
@@ -25,7 +28,8 @@ internal sealed class Terminal(Room room, Machine worked)
         _command = $"'{command}' on {machine.Name}";
         room.Say(_command);
         ProcessResult? result = await machine.RunAsync(command, s_limit);
-        room.Say(result is null ? "it does not end" : $"it exits with {result.ExitCode}\n{result.Output}{result.Error}");
+        Printed = $"{result?.Output}{result?.Error}";
+        room.Say(result is null ? "it does not end" : $"it exits with {result.ExitCode}\n{Printed}");
 
         // A hung machine runs no command, and a unit that waits for its disk can't be stopped.
         bool mayHang = machine.Fault == FaultKind.Hang

@@ -9,6 +9,8 @@ namespace Cluster.Benchmarks.Torture;
 /// <summary><c>./cluster torture</c>: runs rounds side by side, and reports them.</summary>
 internal static class TortureRun
 {
+    private const int MaxFalseStarts = 3;
+
     /// <summary>Why it can't run here; null if it can.</summary>
     private static string? Missing =>
         NamespaceNetwork.Missing ?? (Programs.Installed("python3") ? null : Programs.Missing("python3"));
@@ -35,10 +37,15 @@ internal static class TortureRun
         Stopwatch clock = Stopwatch.StartNew();
         ConcurrentQueue<RoundResult> results = new();
         await Parallel.ForEachAsync(
-            plans.TakeWhile(_ => options.Minutes is null || clock.Elapsed.TotalMinutes < options.Minutes),
+            plans.TakeWhile(_ => !IsFutile() && (options.Minutes is null || clock.Elapsed.TotalMinutes < options.Minutes)),
             new ParallelOptions { MaxDegreeOfParallelism = options.Jobs },
             async (plan, _) =>
                 results.Enqueue(await PlayAsync(plan, plan.Cell.Work == Work.Upgrade ? former : present, options)));
+
+        if (IsFutile())
+        {
+            Console.WriteLine($"none of {results.Count} rounds could be judged, so no more were begun; fix the cause above");
+        }
 
         RoundResult[] passed = [.. results.Where(result => result.Passes)];
         foreach ((Excuse rule, int count) in passed.SelectMany(result => result.Excuses).CountBy(excuse => excuse))
@@ -49,6 +56,8 @@ internal static class TortureRun
         Console.WriteLine($"{results.Sum(result => result.Grants)} grants checked in {clock.Elapsed.TotalMinutes:0.0} min");
         Console.WriteLine($"{passed.Length} passed, {results.Count - passed.Length} failed");
         return passed.Length == results.Count ? 0 : 1;
+
+        bool IsFutile() => results.Count >= MaxFalseStarts && !results.Any(result => result.IsJudged);
     }
 
     private static async Task<RoundResult> PlayAsync(RoundPlan plan, string programs, TortureOptions options)

@@ -66,6 +66,7 @@ internal sealed class Works(Room room, Terminal terminal, Machine worked, Action
         {
             worked.IsDrained = true;
             room.Record(worked, "idle drain");
+            room.Record(worked, "announced");
         });
     }
 
@@ -76,14 +77,17 @@ internal sealed class Works(Room room, Terminal terminal, Machine worked, Action
             && await terminal.TypeAsync(worked, "systemctl start lockd");
     }
 
-    private Task<bool> MaintainAsync()
+    private async Task<bool> MaintainAsync()
     {
         worked.IsInMaintenance = null;
-        return TypeAsync($"maintenance {worked.Name}", () =>
+        bool isDone = await TypeAsync($"maintenance {worked.Name}", () =>
         {
             worked.IsInMaintenance = true;
             terminal.ExpectNode(worked, node => node.Maintenance);
+            worked.IsUnprepared = terminal.Printed.Contains("has not confirmed that it is prepared", StringComparison.Ordinal);
+            room.Record(worked, "announced");
         });
+        return isDone && !worked.IsUnprepared;
     }
 
     private bool Silence()
