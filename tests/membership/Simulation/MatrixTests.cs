@@ -49,6 +49,13 @@ public sealed class MatrixTests
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 
+    [Theory]
+    [InlineData("three/service-bounce/power-loss/worked/middle/permanent")]
+    [InlineData("three/unmanaged/power-loss/worked/middle/permanent")]
+    [InlineData("three/unmet-condition/power-loss/leader/middle/permanent")]
+    [InlineData("three/service-retry/power-loss/leader/middle/permanent")]
+    public void Work_on_a_service_survives_a_fault(string cell) => AssertClean("--cells", cell);
+
     [Fact]
     public void A_sample_is_clean() =>
         Assert.StartsWith("16 of ", AssertClean("--sample", "16", "--seed", "1"), StringComparison.Ordinal);

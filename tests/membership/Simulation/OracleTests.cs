@@ -79,6 +79,13 @@ public sealed class OracleTests
     }
 
     [Fact]
+    public void A_service_stays_without_its_condition_only_without_another_place()
+    {
+        AssertExcused(Excuse.NoPlace, s_busy with { LacksCondition = true }, s_hung);
+        AssertBreach(Breach.ServiceDown, s_busy with { LacksCondition = true }, s_idle);
+    }
+
+    [Fact]
     public void A_sound_node_may_lose_a_race_only_to_its_one_working_peer()
     {
         MachineObservation winner = s_busy with { Fault = FaultKind.Cut, FaultLasts = true };

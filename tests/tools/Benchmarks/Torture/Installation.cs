@@ -23,6 +23,12 @@ internal sealed class Installation(Room room)
         await UntilAsync("each node's lock", () => workers.All(each => room.Read().Has(each.Name, $"use {each.Name}")));
         string file = Path.Combine(room.Folder, "services.yaml");
         string script = Machine.Script("service.sh");
+        string policy = cell.Work switch
+        {
+            Work.UnmetCondition => $"conditions: [{{ name: proxy, check: [/bin/bash, \"{script}\", condition] }}]",
+            Work.ServiceRetry => "restarts: 0",
+            _ => "",
+        };
         await File.WriteAllTextAsync(file, $"""
             services:
               {Journal.Service}:
@@ -31,6 +37,7 @@ internal sealed class Installation(Room room)
                     start: [/bin/bash, "{script}", start]
                     stop: [/bin/bash, "{script}", stop]
                     check: [/bin/bash, "{script}", check]
+                {policy}
 
             """);
         await InsistAsync(first, $"clusterctl service apply -f {file} --wait --timeout 30");

@@ -23,6 +23,9 @@ public sealed class Journal
 
     public int Grants => _grants.Count;
 
+    /// <summary>Identifies the copy of the service that was started last.</summary>
+    public string? ServiceCopy => _holders.GetValueOrDefault(Service).Grant;
+
     /// <summary>The first case of two holders, or of a token out of order.</summary>
     public string? Violation { get; private set; }
 

@@ -85,6 +85,7 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                 IsInMaintenance = machine.IsInMaintenance ?? (listed is { Maintenance: true }),
                 IsUnprepared = machine.IsUnprepared,
                 HadService = machine == worked,
+                LacksCondition = work == Work.UnmetCondition,
                 HasNoVote = !machine.IsMember || !HasWorked(machine) || (isThird && lacksVote),
                 Votes = work == Work.Votes && !isWorkDone && listed is not null ? listed.Votes : 1,
                 HasBootedSinceFault = journal.FirstFault is { } struck

@@ -7,7 +7,7 @@ namespace Cluster.Benchmarks.Torture;
 /// <param name="terminal">Runs the commands.</param>
 /// <param name="worked">The node being worked on.</param>
 /// <param name="middle">Called between the steps, with the milliseconds until the middle of the work.</param>
-internal sealed class Works(Room room, Terminal terminal, Machine worked, Action<int> middle)
+internal sealed partial class Works(Room room, Terminal terminal, Machine worked, Action<int> middle)
 {
     /// <summary>The flag of a machine that the operator does not let boot.</summary>
     public const string KeptOff = "unbootable-by-operator";
@@ -38,6 +38,10 @@ internal sealed class Works(Room room, Terminal terminal, Machine worked, Action
         Work.Move => await MoveAsync(),
         Work.Shutdown => Middle(300, 3000) && await ShutDownAsync(),
         Work.ColdStart => await ColdStartAsync(),
+        Work.ServiceBounce => Middle(500, 3000) && await RestartServiceAsync(),
+        Work.Unmanaged => await UnmanageAsync(),
+        Work.UnmetCondition => await LoseConditionAsync(),
+        Work.ServiceRetry => await FailEverywhereAsync(),
         _ => throw new InvalidOperationException($"the torture lacks the work of {room.Plan.Cell}; add it to Works"),
     };
 

@@ -23,6 +23,17 @@ internal sealed partial class Machine
     /// <summary>The operator keeps its lock server stopped.</summary>
     public bool IsLockdDisabled { get; set; }
 
+    public bool LacksCondition { get; set; }
+
+    /// <summary>The service's resource fails its starts and checks here. It can still be stopped.</summary>
+    public bool IsResourceBroken { get; set; }
+
+    /// <summary>How often a start of that resource has succeeded.</summary>
+    public int ServiceStarts { get; set; }
+
+    /// <summary>How often its supervisor has ordered a start or a stop.</summary>
+    public int ServiceOrders { get; set; }
+
     public bool HasRunHolder => _processIds > FirstProcessId;
 
     /// <summary>A fence device has taken its power while it had some.</summary>

@@ -86,7 +86,12 @@ internal sealed class CellRun
     {
         _users.Start();
         ResourceSpec resource = new() { Name = "db", Agent = "pgsql", StartTimeoutMs = 60_000, StopTimeoutMs = 60_000 };
-        ServiceSpec spec = ServiceRules.Normalized(new() { Resources = [resource] });
+        ServiceSpec spec = ServiceRules.Normalized(new()
+        {
+            Resources = [resource],
+            Conditions = _cell.Work == Work.UnmetCondition ? [new ConditionSpec { Unit = "haproxy.service" }] : null,
+            Restarts = _cell.Work == Work.ServiceRetry ? 0 : null,
+        });
         Require(
             _terminal.Ask(() => ServiceCommands.Define(_terminal.Services, "db", spec, Terminal.Who, isForced: false)!)
                 && _terminal.Move(worked),
@@ -166,6 +171,7 @@ internal sealed class CellRun
             IsInMaintenance = isWorked && node.IsMaintained,
             IsUnprepared = isWorked && work.IsUnprepared,
             HadService = isWorked,
+            LacksCondition = machine.LacksCondition,
             HasNoVote = machine == _world.Machines[^1]
                 && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
             HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.All(each => each.IsOfFile),

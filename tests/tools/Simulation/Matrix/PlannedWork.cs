@@ -8,7 +8,7 @@ using Cluster.Tests.Support.Matrix;
 namespace Cluster.Simulation.Matrix;
 
 /// <summary>The operator follows the manual, and gives up at the first step that keeps failing.</summary>
-internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Machine worked, CellFault fault)
+internal sealed partial class PlannedWork(World world, Cell cell, Terminal terminal, Machine worked, CellFault fault)
 {
     private const string Who = Terminal.Who;
 
@@ -90,6 +90,10 @@ internal sealed class PlannedWork(World world, Cell cell, Terminal terminal, Mac
         Work.Drill => Drill(),
         Work.Move => Move(),
         Work.Shutdown => ShutDown(),
+        Work.ServiceBounce => RestartService(),
+        Work.Unmanaged => Unmanage(),
+        Work.UnmetCondition => LoseCondition(),
+        Work.ServiceRetry => FailEverywhere(),
         _ => ColdStart(),
     };
 

@@ -76,6 +76,7 @@ internal sealed class SupervisorUnit(World world, Machine machine)
         SupervisorEffects effects = core.Advance(now, hasLease: now < _lease);
         effects.Notes.ForEach(note => world.Trace.Line(machine.Number, $"supervisor: {note}"));
         effects.Orders.ForEach(order => Act(core, order));
+        effects.Conditions.ForEach(order => core.Checked(order, hasPassed: !machine.LacksCondition));
         effects.Reports.ForEach(report => Send(core, daemon, report.Service, report.Request));
         bool awaitsQuorum = core.HoldsAny && machine.Daemon is not null;
         if (_release is not null && (core.IsEmpty || _release.HasExpired(now, core.IsBusy, awaitsQuorum)))
@@ -96,6 +97,7 @@ internal sealed class SupervisorUnit(World world, Machine machine)
 
     private void Act(Supervisor core, ResourceOrder order)
     {
+        machine.ServiceOrders += order.Action is ResourceAction.Start or ResourceAction.Stop ? 1 : 0;
         _busyUntil = Math.Max(world.Now, _busyUntil) + _random.Ms(20, order.Action == ResourceAction.Stop ? 3_000 : 150);
         world.After(_busyUntil - world.Now, Finish);
 
@@ -113,7 +115,15 @@ internal sealed class SupervisorUnit(World world, Machine machine)
             }
 
             bool isStop = order.Action == ResourceAction.Stop;
-            RunsService = order.Action == ResourceAction.Start || (RunsService && !isStop);
+            bool isStart = order.Action == ResourceAction.Start;
+            if (machine.IsResourceBroken && (isStart || (RunsService && !isStop)))
+            {
+                core.Finished(order.Service, new(ResourceOutcome.Failed));
+                return;
+            }
+
+            machine.ServiceStarts += isStart ? 1 : 0;
+            RunsService = isStart || (RunsService && !isStop);
             if (world.Machines.Count(each => each.Units is { Supervisor.RunsService: true }) > 1)
             {
                 throw new ViolationException("S11", $"{machine.Name} starts the service, which runs on another machine");

@@ -64,9 +64,9 @@ internal sealed class Terminal(World world)
     }
 
     /// <returns>Whether it was accepted.</returns>
-    public bool Ask(Func<Command> command)
+    public bool Ask(Func<Command> command, double seconds = Patience)
     {
-        long end = world.Now + SimTime.Seconds(Patience);
+        long end = world.Now + SimTime.Seconds(seconds);
         for (int turn = 0; world.Now < end; turn++, Wait(0.3))
         {
             if (AskOnce(world.Members[turn % world.Members.Count].Daemon, command))

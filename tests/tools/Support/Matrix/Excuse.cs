@@ -12,7 +12,7 @@ public enum Excuse
     /// <summary>A node in maintenance is silent, and the operator has asked to wait for it.</summary>
     InMaintenance,
 
-    /// <summary>Each node that could do the work is drained or faulty.</summary>
+    /// <summary>Each node that could do the work is drained or faulty, or lacks a condition.</summary>
     NoPlace,
 
     /// <summary>Two nodes that are equally fit to go on can't tell whose link is broken.</summary>

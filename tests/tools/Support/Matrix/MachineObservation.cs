@@ -33,6 +33,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>It ran the service when the work began.</summary>
     public bool HadService { get; init; }
 
+    /// <summary>The operator has stopped what a condition of the service checks here.</summary>
+    public bool LacksCondition { get; init; }
+
     /// <summary>It is new, and has never joined, or the fault struck between its join and its promotion.</summary>
     public bool HasNoVote { get; init; }
 

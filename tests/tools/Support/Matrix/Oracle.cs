@@ -46,6 +46,7 @@ public static class Oracle
             : null;
         MachineObservation[] workers = [.. all.Where(each => each.IsOnDuty && each.IsSound)];
         bool hasLockers = workers.Any(each => !each.IsLockdStopped);
+        bool hasPlace = workers.Any(each => !each.LacksCondition);
         bool isServed = all.Any(each => each.RunsService);
         foreach (MachineObservation machine in workers.Where(each => !each.IsLockdStopped))
         {
@@ -61,7 +62,12 @@ public static class Oracle
             Note(hasLockers, Breach.LocksNotFreed, $"the lock of {machine.Name} is stuck", excuse);
         }
 
-        Note(!isServed, Breach.ServiceDown, "the service runs nowhere", outage ?? (workers.Length == 0 ? Excuse.NoPlace : wait));
+        Note(!isServed, Breach.ServiceDown, "the service runs nowhere", outage ?? (hasPlace ? wait : Excuse.NoPlace));
+
+        // Without a supervisor, a service runs on unchecked.
+        bool isMisplaced = all.Any(each => each is { RunsService: true, LacksCondition: true }
+            and not { Fault: FaultKind.SupervisorDeath, FaultLasts: true });
+        Note(isMisplaced, Breach.ServiceDown, "the service lacks its condition", outage ?? (hasPlace ? null : Excuse.NoPlace));
 
         MachineObservation[] asked = [.. all.Where(each => !each.IsAbsent && each.SaysHealthy is not null)];
         bool works = isServed && !(hasLockers && all.Any(each => each.IsOwnLockStuck))

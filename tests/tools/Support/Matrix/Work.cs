@@ -62,4 +62,16 @@ public enum Work
 
     /// <summary>The machines boot after a shutdown.</summary>
     ColdStart,
+
+    /// <summary>The service is restarted on its node.</summary>
+    ServiceBounce,
+
+    /// <summary>The service is left unmanaged for a while, and is handed back.</summary>
+    Unmanaged,
+
+    /// <summary>What a condition of the service checks is stopped on its node, and stays so.</summary>
+    UnmetCondition,
+
+    /// <summary>What the service needs is away until it has failed everywhere. No command starts it again.</summary>
+    ServiceRetry,
 }

@@ -9,6 +9,7 @@ runs() {
 
 case $1 in
   start)
+    [ ! -e resource-broken ] || exit 1
     : >/run/service.wanted
     runs || { rm -f /run/service.ready && setsid --fork "$0" serve </dev/null >/dev/null 2>&1; }
     until [ -e /run/service.ready ]; do sleep 0.1; done ;;
@@ -28,8 +29,11 @@ case $1 in
     rm -f /run/service.wanted
     flock --shared /run/service.alive true ;;
   check)
-    runs ;;
+    runs || exit 1
+    [ ! -e resource-broken ] || exit 2 ;;
+  condition)
+    [ ! -e condition-unmet ] ;;
   *)
-    echo "usage: service.sh start|stop|check" >&2
+    echo "usage: service.sh start|stop|check|condition" >&2
     exit 2 ;;
 esac
