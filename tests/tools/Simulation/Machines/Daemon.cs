@@ -217,11 +217,11 @@ internal sealed class Daemon : HostProcess
     /// <summary>What every wall clock says.</summary>
     public static long WallClockMs(long trueTime) => 1_800_000_000_000 + (trueTime / 1_000_000);
 
-    private void Met(uint node, bool takesPart)
+    private void Met(uint node, bool takesPart, bool endsSilence)
     {
         _heardAt[node] = _world.Now;
         _words[node] = WordsOf(node) + (takesPart ? 1 : 0);
-        if (takesPart)
+        if (takesPart && endsSilence)
         {
             _wordAt[node] = Machine.Clock.Now;
         }
@@ -270,7 +270,9 @@ internal sealed class Daemon : HostProcess
             string? line = _world.Trace.HasText && MessageText.IsWorthALine(message) ? MessageText.Describe(message) : null;
             if (_world.BulkLinks.Carries(message))
             {
-                Send(message.To.Value, line, message is not Pong { Incarnation.Value: 0 }, (core, now) => core.Receive(message, now));
+                Send(
+                    message.To.Value, line, message is not Pong { Incarnation.Value: 0 },
+                    (core, now) => core.Receive(message, now), endsSilence: message is MembershipMessage);
             }
         }
 
@@ -412,7 +414,7 @@ internal sealed class Daemon : HostProcess
         ? $"forward {message.From}→{message.To} {MessageText.CommandText(message.Data)}"
         : MessageText.Describe(message);
 
-    private void Send(uint to, string? line, bool takesPart, Action<ClusterNode, MonotonicTime> receive)
+    private void Send(uint to, string? line, bool takesPart, Action<ClusterNode, MonotonicTime> receive, bool endsSilence = true)
     {
         // The links ask for a name and a number: who has another one by now is not the receiver.
         uint from = Machine.Id.Value;
@@ -430,7 +432,7 @@ internal sealed class Daemon : HostProcess
 
             daemon.Input(now =>
             {
-                daemon.Met(from, takesPart);
+                daemon.Met(from, takesPart, endsSilence);
                 receive(daemon.Core, now);
             });
         });
