@@ -67,7 +67,14 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
         HashSet<ulong> mounts = [.. copies.Select(copy => copy.Mount.Id)];
         if (processes.FindAll(process => device.IsUsedBy(process, mounts)) is { Count: > 0 } users)
         {
-            return End(users, signal);
+            Leftover ending = End(users, signal);
+            if (ending.IsEnding && signal == Libc.SIGKILL && isClaimed is not null && copies.Length > 0)
+            {
+                // New users can come faster than they are killed. The device stays claimed until the last one is gone.
+                _ = Unmount(copies, isAllowed: true);
+            }
+
+            return ending;
         }
 
         if (copies.Length > 0)

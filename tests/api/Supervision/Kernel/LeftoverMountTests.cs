@@ -158,6 +158,29 @@ public sealed class LeftoverMountTests
         return Task.CompletedTask;
     });
 
+    [Fact]
+    [Tier(Tier.Full)]
+    public Task Users_that_keep_coming_in_another_namespace_do_not_block_the_stop() => RunAsync(async () =>
+    {
+        Shell("disk; starter unshare --mount; umount data");
+
+        Assert.Null(await StopAsync(Mount()));
+
+        Shell("runs starter");
+    });
+
+    [Fact]
+    [Tier(Tier.Full)]
+    public Task Users_that_keep_coming_do_not_keep_the_lock_space_of_GFS2() => RunAsync(() =>
+    {
+        Shell("disk; starter env");
+
+        Shell($"release_gfs2 '{RepositoryLayout.Root}/packaging/kernel/dlm-helper'");
+
+        Shell("runs starter; not mountpoint data");
+        return Task.CompletedTask;
+    });
+
     private static ResourceOrder Mount(params string[] more) =>
         Agent("Filesystem", ["device=/run/disk", "directory=/run/data", "fstype=ext4", .. more]);
 }

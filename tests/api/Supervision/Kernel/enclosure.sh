@@ -69,6 +69,14 @@ follower() {
   idle "$1" 'mount --rbind /run volume; exec 3>volume/data/followed' unshare --mount --propagation slave
 }
 
+# starter WRAPPER...: a process of that name, which does not use the disk but keeps starting others that do.
+starter() {
+  cp /bin/sh bin/starter
+  "$@" starter -c 'while :; do env -C data/lost+found sh -c "exec sleep 2 >/run/started" & sleep 0.05; done' \
+    >>errors 2>&1 </dev/null &
+  await test -e started
+}
+
 # A copy of the mounts without a process. The kernel pins only a namespace with a greater id, and each CPU has its own range.
 pin() {
   for cpu in $(seq 0 "$(nproc --all)"); do
