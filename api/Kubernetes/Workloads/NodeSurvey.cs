@@ -13,7 +13,7 @@ namespace Cluster.Api.Server.Kubernetes;
 
 /// <summary>
 /// All that is not urgent: checks for the status, untainting, Events and NotReady Nodes. Every voter looks, which also keeps its
-/// connection open for when it leads. Only the node on duty changes anything.
+/// connection open for when it leads. The others look while a taint lasts. Only the node on duty changes anything.
 /// </summary>
 internal sealed partial class NodeSurvey(
     WorkloadContext context,
@@ -25,6 +25,7 @@ internal sealed partial class NodeSurvey(
 
     private readonly ReleaseKeeper _keeper = new(context.Contact);
     private readonly ReleaseEvents _events = new();
+    private readonly LastingTaint _taint = new();
     private readonly NotReadyWatch _notReady = new(context.Configuration.FenceNotReadyAfter, TimeProvider.System);
 
     private List<AttentionDocument> _found = [];
@@ -51,7 +52,9 @@ internal sealed partial class NodeSurvey(
 
             // Most findings follow a reboot and end within seconds.
             bool isFresh = isNews || _found.Count == 0;
-            _pauseSeconds = found.Count == 0 ? MaxPauseSeconds : isFresh ? 1 : Math.Min(_pauseSeconds * 1.3, MaxPauseSeconds);
+            _pauseSeconds = found.Count == 0 || !view.IsRegular ? MaxPauseSeconds
+                : isFresh ? 1
+                : Math.Min(_pauseSeconds * 1.3, MaxPauseSeconds);
             (_found, _last, _next) = (found, view, new Deadline(TimeSpan.FromSeconds(_pauseSeconds)));
             publish(found);
         }
@@ -72,12 +75,15 @@ internal sealed partial class NodeSurvey(
     {
         bool acts = node.ReleaseDutyAt(now).IsMine;
         bool isFencer = context.Configuration.Fencers.Contains(node.State.FindNode(self)?.Name ?? "");
-        bool looks = acts || isFencer || node.State.Voters.Contains(self);
+        bool isRegular = acts || isFencer || node.State.Voters.Contains(self);
+        Worker[] workers = node.IsQuorate(now) ? Worker.AllOf(node.State) : [];
+        bool looks = _taint.IsAmong(workers, now) || isRegular;
         return new View(
             looks,
+            isRegular,
             acts,
             isFencer || context.Configuration.Fencers.Count == 0,
-            looks && node.IsQuorate(now) ? Worker.AllOf(node.State) : [],
+            looks ? workers : [],
             acts ? ReleaseEvents.Of(node.State, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : [],
             node.Settings.Fencing.OnDown);
     }
@@ -259,7 +265,8 @@ internal sealed partial class NodeSurvey(
     [LoggerMessage(6102, LogLevel.Warning, "Kubernetes: {Problem}; {Remedy}")]
     private static partial void LogFinding(ILogger log, string problem, string remedy);
 
-    private sealed record View(bool Looks, bool Acts, bool NeedsRights, Worker[] Workers, NodeEvent[] Events, FenceKind OnDown)
+    private sealed record View(
+        bool Looks, bool IsRegular, bool Acts, bool NeedsRights, Worker[] Workers, NodeEvent[] Events, FenceKind OnDown)
     {
         public bool DiffersFrom(View other) =>
             (Looks, Acts) != (other.Looks, other.Acts)

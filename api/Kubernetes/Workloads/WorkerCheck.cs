@@ -40,7 +40,7 @@ internal static class WorkerCheck
             return Item(worker, Tainted, "it has not rebooted since it was reported stopped", "reboot it");
         }
 
-        IReadOnlyList<string> left = acts ? await node.LeftoversAsync().ConfigureAwait(false) : [];
+        IReadOnlyList<string> left = await node.LeftoversAsync().ConfigureAwait(false);
         if (acts && left.Count == 0 && await node.UntaintAsync().ConfigureAwait(false))
         {
             return null;

@@ -36,6 +36,9 @@ public sealed class EcosystemTests
             Assert.Single(set.All, each => each.ToJsonString().Contains("passwords-of-bmcs", StringComparison.Ordinal));
         Assert.Equal("locks-cluster-fencer", holder.Name());
         Assert.DoesNotContain(Verbs("locks.locks-cluster"), verb => verb is "patch" or "delete");
+        Assert.Contains(
+            set.Of("ClusterRole").Single(each => each.Name() == "locks.locks-cluster").Items("rules"),
+            rule => rule.Texts("resources") is ["volumeattachments"]);
         Assert.Contains("patch", Verbs("locks.locks-cluster.fencer"));
         Assert.Equal(["a", "b", "c", "d"], ManifestSet.ParseOne(set.CommonFile()).Texts("kubernetes", "fencers"));
     }

@@ -12,6 +12,7 @@ rules:
   - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [pods], verbs: [list] }
+  - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
 {{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" (printf "%s.fencer" $global)) $fencer) }}
 rules:

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Cluster.Api.Server.Kubernetes;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Consensus;
 using Cluster.Fencing.Kubernetes;
 
 namespace Cluster.Api.Server.Tests.Workload;
@@ -28,6 +29,20 @@ public sealed class WorkerCheckTests : StandInCluster
 
         Assert.Null(await CheckAsync(s_back));
         Assert.Equal("example.com/gpu", KubeApi.Text(Assert.Single(Server.Node("n1")["spec"]!["taints"]!.AsArray()), "key"));
+    }
+
+    [Fact]
+    public void A_taint_lasts_from_15_s_after_its_workers_return_until_it_is_removed()
+    {
+        LastingTaint taint = new();
+        Worker tainted = s_back with { TaintedBy = 19 };
+        bool Lasts(Worker worker, int second) => taint.IsAmong([worker], default(MonotonicTime) + TimeSpan.FromSeconds(second));
+
+        Assert.False(Lasts(tainted with { IsSilent = true }, 0));
+        Assert.False(Lasts(tainted, 60));
+        Assert.True(Lasts(tainted, 75));
+        Assert.False(Lasts(s_back, 76));
+        Assert.False(Lasts(tainted, 77));
     }
 
     [Fact]
@@ -109,6 +124,7 @@ public sealed class WorkerCheckTests : StandInCluster
 
     private async Task StaysAsync(Worker worker, string reason)
     {
+        Assert.Contains(reason, await CheckAsync(worker, acts: false), StringComparison.Ordinal);
         Assert.Contains(reason, await CheckAsync(worker), StringComparison.Ordinal);
         Assert.True(Server.IsTainted("n1"));
     }
