@@ -38,6 +38,11 @@ internal sealed unsafe class Children
     /// <summary>Whether a descendant was left at the last <see cref="Reap"/>.</summary>
     public bool HasRest => HasAny && (_inherited.Count == 0 || List().Except(_inherited).Any());
 
+    /// <summary>All processes that /proc shows, whether they are children or not.</summary>
+    public static IEnumerable<int> AllProcesses() => Directory.EnumerateDirectories("/proc")
+        .Select(path => int.TryParse(Path.GetFileName(path), CultureInfo.InvariantCulture, out int id) ? id : 0)
+        .Where(id => id > 0);
+
     /// <summary>The first few children, for a message.</summary>
     public string Describe()
     {
@@ -117,9 +122,7 @@ internal sealed unsafe class Children
     private static string? NameOf(int process) => ProcessStat.TryRead($"/proc/{process}")?.Name;
 
     /// <summary>The children, also those that have ended and are not reaped.</summary>
-    private static IEnumerable<int> List() => Directory.EnumerateDirectories("/proc")
-        .Select(path => int.TryParse(Path.GetFileName(path), CultureInfo.InvariantCulture, out int id) ? id : 0)
-        .Where(id => id > 0 && IsChild(ByProcessId, id));
+    private static IEnumerable<int> List() => AllProcesses().Where(id => IsChild(ByProcessId, id));
 
     private static bool IsChild(int kind, int id)
     {

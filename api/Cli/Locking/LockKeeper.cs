@@ -102,7 +102,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink? link, TextWriter error
         int command;
         try
         {
-            command = Start(held);
+            command = link is { FrontGroup: > 0 } ? KeeperSession.LeaveAfter(link.FrontGroup, () => Start(held)) : Start(held);
         }
         catch (Win32Exception e)
         {

@@ -15,6 +15,12 @@ internal static unsafe partial class Libc
     public static partial int getpgrp();
 
     [LibraryImport(Library)]
+    public static partial int getpgid(int process);
+
+    [LibraryImport(Library)]
+    public static partial int setpgid(int process, int group);
+
+    [LibraryImport(Library)]
     public static partial int setsid();
 
     [LibraryImport(Library, SetLastError = true)]

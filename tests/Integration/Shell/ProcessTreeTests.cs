@@ -91,6 +91,28 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
         ["2"],
         await server.RunAsync($"ps -o pgid= -p $$,{Environment.ProcessId} | sort -u | wc -l"));
 
+    // With SIGHUP the kernel would send SIGCONT, so the member would not be stopped any more.
+    [Theory]
+    [InlineData("pause; clusterctl lock $name -- true")]
+    [InlineData("pause; clusterctl lock $name -- ./missing")]
+    [InlineData("clusterctl lock $name -- bash -c 'await has_keeper_left; pause'")]
+    public async Task An_orphaned_group_with_a_stopped_member_is_not_hung_up(string line) => Assert.Equal(
+        ["T"],
+        await server.RunAsync($$"""
+            cat > job <<'END'
+            trap 'echo HUP' HUP
+            sleep 600 &
+            export member=$!
+            pause() { kill -STOP $member; await grep -q '^State:.T' /proc/$member/status; }
+            has_keeper_left() { test $(ps -o sid= -p $PPID) = $PPID; }
+            export -f pause has_keeper_left
+            {{line}}
+            ps -o state= -p $member
+            kill -9 $member
+            END
+            setsid --wait bash job
+            """));
+
     [Fact]
     public async Task The_remaining_processes_finish_under_the_lock() => Assert.Equal(
         ["1", "7", "whole"],

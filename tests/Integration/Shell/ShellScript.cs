@@ -27,8 +27,7 @@ internal static class ShellScript
             {{script}}
             """);
 
-        // timeout(1) makes a process group that is not orphaned. In an orphaned one, as the test run's may be, the end of a
-        // locked command has the kernel hang up all members if one is stopped.
+        // timeout(1) makes a process group for the script, so that no signal for its group reaches other tests.
         ProcessResult result = await ProcessRunner.RunAsync("timeout", ["30m", file], 4 * Eventually.Deadline);
 
         string[] output = await File.ReadAllLinesAsync(folder["output"]);
