@@ -135,6 +135,7 @@ internal sealed partial class Session
         {
             if (_locks.TryGetValue(each.Take.Lock, out SessionLock? known))
             {
+                RepeatRefusal(each, known);
                 bool awaitsAnswer = each.Held is null || each.Convert is not null;
                 known.SendAgain(withAnswer: awaitsAnswer && known.Operations == each.Operations);
                 if (each.Convert is not null)

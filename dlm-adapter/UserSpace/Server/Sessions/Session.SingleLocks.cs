@@ -58,10 +58,29 @@ internal sealed partial class Session
 
             if (space.Settings.Holders.Action != LateHolder.Wait)
             {
-                _ = EndUnlessReleasedAsync(ended);
+                _ = EndUnlessReleasedAsync(ended, isOrdered: true);
             }
 
             return held;
+        }
+    }
+
+    /// <summary>A master has refused a replayed lock. False: the client can only be told of the session's end.</summary>
+    public bool TryEndRefused(SessionLock refused, string reason)
+    {
+        lock (Space.Gate)
+        {
+            if (_isEnded || _isHandedOver || _isInDoubt || !Inquiries.Hello.TakesLockEnded || refused.SubLocks is { Count: > 0 })
+            {
+                return false;
+            }
+
+            if (Find(refused.Number) == refused)
+            {
+                EndRefused(refused, reason);
+            }
+
+            return true;
         }
     }
 
@@ -88,14 +107,34 @@ internal sealed partial class Session
         }
     }
 
+    // The client may have missed LockEnded. A refused lock has no token, also in the record that the next lockd restores.
+    private void RepeatRefusal(ReplayedLock replayed, SessionLock known)
+    {
+        if (Inquiries.Hello.TakesLockEnded && replayed.Held is { Token: not 0 }
+            && known.Held is { Mode: LockMode.NL, Token.Value: 0 })
+        {
+            EndRefused(known, $"the replayed lock on '{known.Resource}' was given away meanwhile");
+        }
+    }
+
+    private void EndRefused(SessionLock refused, string reason)
+    {
+        refused.NoteEnded();
+        Send(new ServerMessage { LockEnded = new LockEnded { Lock = refused.Number, Reason = reason } });
+        if (space.Settings.Holders.Action != LateHolder.Wait)
+        {
+            _ = EndUnlessReleasedAsync([refused], isOrdered: false);
+        }
+    }
+
     // The policy for late holders applies to a process, and so to all of its locks.
-    private async Task EndUnlessReleasedAsync(SessionLock[] ended)
+    private async Task EndUnlessReleasedAsync(SessionLock[] ended, bool isOrdered)
     {
         await Ending.WaitAsync(space.Settings.Holders.Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_isHandedOver && Array.Exists(ended, each => Find(each.Number) == each))
         {
-            End("it has kept a lock that an operator had ended");
-            Evict(isOrdered: true);
+            End(isOrdered ? "it has kept a lock that an operator had ended" : "it has kept a lock that was given away");
+            Evict(isOrdered);
         }
     }
 }

@@ -84,7 +84,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         }
     }
 
-    /// <summary>An operator has ended it, and its session goes on. Under the space's gate.</summary>
+    /// <summary>An operator has ended it or a master has refused it, and its session goes on. Under the space's gate.</summary>
     public void NoteEnded() => (_rare ??= new()).IsEnded = true;
 
     public LockProcess DescribeProcess() => new()
@@ -164,6 +164,11 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
             // Not on this thread: the space is in the middle of its reports, and ending a session gives up requests.
             _ = Task.Run(() =>
             {
+                if (session.TryEndRefused(this, reason))
+                {
+                    return;
+                }
+
                 session.End(reason);
                 session.Evict();
                 if (session.IsInDoubt)

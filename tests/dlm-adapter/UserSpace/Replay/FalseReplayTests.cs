@@ -60,6 +60,35 @@ public sealed class FalseReplayTests
     }
 
     [Fact]
+    public async Task A_client_that_can_lose_one_lock_keeps_the_others_and_is_told_again_after_a_break()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        await using ReplayingClient faulty = await ReplayingClient.OpenAsync(cluster[1].Socket, takesLockEnded: true);
+        ReplayedLock[] locks = [await faulty.TakeAsync(1, "own"), await faulty.TakeAsync(2, "r")];
+        faulty.Raw.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = 2 } });
+        LockdClient other = await cluster[0].ConnectAsync();
+        HeldLock truly = await cluster.EndsAsync(other.LockAsync("r", LockMode.PR), "the lock");
+        await cluster[1].RestartAsync(isKilled: false, losesGrants: true);
+
+        Assert.NotNull((await faulty.ResumeAsync(locks)).Replayed);
+        Assert.NotNull((await faulty.Raw.ReceiveAsync()).Draining);
+        await faulty.ReleaseFirstSessionAsync();
+        LockEnded ended = (await faulty.Raw.ReceiveAsync()).LockEnded;
+        Assert.Equal(2ul, ended.Lock);
+        Assert.Contains("'r' was given away", ended.Reason, StringComparison.Ordinal);
+
+        Assert.NotNull((await faulty.ResumeAsync(locks)).Replayed);
+        Assert.NotNull((await faulty.Raw.ReceiveAsync()).Draining);
+        Assert.Equal(ended, (await faulty.Raw.ReceiveAsync()).LockEnded);
+
+        await Eventually.Ends(truly.ConvertAsync(LockMode.EX).AsTask(), "the true holder's conversion", cluster.Describe);
+        faulty.Raw.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = 2 } });
+        await faulty.TakeAsync(3, "later");
+        await Assert.ThrowsAsync<LockNotAvailableException>(
+            () => other.LockAsync("own", LockMode.EX, LockRequestOptions.NoQueue).AsTask());
+    }
+
+    [Fact]
     public async Task A_lock_that_is_not_in_the_record_is_refused_though_it_is_free()
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);

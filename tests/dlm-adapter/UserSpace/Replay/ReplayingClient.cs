@@ -3,15 +3,15 @@ using Cluster.Locks.UserSpace.Protocol;
 namespace Cluster.Locks.UserSpace.Tests;
 
 /// <summary>A client that replays what it is told to.</summary>
-internal sealed class ReplayingClient(string path) : IAsyncDisposable
+internal sealed class ReplayingClient(string path, bool takesLockEnded = false) : IAsyncDisposable
 {
     private Welcome _first = new();
 
     public RawClient Raw { get; private set; } = new(path);
 
-    public static async Task<ReplayingClient> OpenAsync(string path)
+    public static async Task<ReplayingClient> OpenAsync(string path, bool takesLockEnded = false)
     {
-        ReplayingClient client = new(path);
+        ReplayingClient client = new(path, takesLockEnded);
         client._first = (await client.GreetAsync(null)).Welcome;
         return client;
     }
@@ -51,7 +51,8 @@ internal sealed class ReplayingClient(string path) : IAsyncDisposable
 
     private Task<ServerMessage> GreetAsync(Resume? resume)
     {
-        Raw.Send(new ClientMessage { Hello = new Hello { Version = 1, Space = "s", CanResume = true, Resume = resume } });
+        Hello hello = new() { Version = 1, Space = "s", CanResume = true, Resume = resume, TakesLockEnded = takesLockEnded };
+        Raw.Send(new ClientMessage { Hello = hello });
         return Raw.ReceiveAsync();
     }
 }
