@@ -84,7 +84,7 @@ public sealed partial class LockSpaceCore
         _declarations = new Declarations(_view, locks, _channel, _testimonies);
         var unfenced = new UnfencedLocks(_view, _table, _directory, _testimonies);
         _recovery = new LockSpaceRecovery(
-            _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, early, unfenced);
+            _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, early, unfenced, _witness);
         _heartbeats = new Heartbeats(_view, _channel);
         _router = new LockMessageRouter(
             _view, _channel, _directory, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations,

@@ -19,6 +19,16 @@ internal sealed class WorkSlice(LockSpaceView view)
         }
     }
 
+    /// <summary>Visits entries in order. Filter them in <paramref name="visit"/>, so that each one counts.</summary>
+    public static IEnumerable<int> Each<T>(IEnumerable<T> entries, Action<T> visit)
+    {
+        foreach (T entry in entries)
+        {
+            visit(entry);
+            yield return 0;
+        }
+    }
+
     /// <summary>Counts one entry. False, with a tick due at once, if this input has done its share.</summary>
     public bool TryVisit()
     {

@@ -9,8 +9,8 @@ internal sealed class MasterDirectory
 
     public int Count => _entries.Count;
 
-    public IEnumerable<(ResourceName Root, MemberId Member)> Entries =>
-        Enumerable.Range(0, Count).Select(place => (_entries[place].Name, _entries[place].Master));
+    /// <summary>The place of a resource's entry; negative if it has none.</summary>
+    public int PlaceOf(ResourceName resource) => _entries.Find(resource);
 
     /// <summary>The master of a resource; none when nobody masters it.</summary>
     public MemberId Find(ResourceName resource) => _entries.Find(resource) is >= 0 and int place ? _entries[place].Master : MemberId.None;
@@ -54,8 +54,6 @@ internal sealed class MasterDirectory
             _entries.Remove(place);
         }
     }
-
-    public void Clear() => _entries.Clear();
 
     /// <summary><paramref name="ToldIn"/> is the recovery in which its master last reported it.</summary>
     public readonly record struct Entry(ResourceName Name, MemberId Master, Generation ToldIn = default) : IPackedEntry

@@ -8,15 +8,17 @@ namespace Cluster.Locks.Mastering;
 /// </summary>
 internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel channel, RecoveryPeers peers)
 {
-    private readonly MasterDirectory _entries = new();
     private readonly SortedDictionary<MemberId, int> _weights = new() { [view.Self] = view.Options.Weight };
     private DirectoryShare[] _shares = [];
     private DirectoryShare[] _formerShares = [];
 
-    public int Count => _entries.Count;
+    public int Count => Share.Count;
 
-    /// <summary>The resources of this share, each with its master.</summary>
-    public IEnumerable<(ResourceName Root, MemberId Member)> Entries => _entries.Entries;
+    /// <summary>This member's entries. <see cref="Clear"/> replaces them, so that a testimony under way keeps its own.</summary>
+    public MasterDirectory Share { get; private set; } = new();
+
+    /// <summary>Called before a message or an unsettled tree replaces or removes the entry of a name, if there is one.</summary>
+    public Action<ResourceName>? BeforeChange { get; set; }
 
     /// <summary>
     /// How far the tokens of masters have counted that gave up a resource of this share: the next master of any of them counts on
@@ -44,7 +46,7 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
 
     public void Clear()
     {
-        _entries.Clear();
+        Share = new();
         _formerShares = [];
     }
 
@@ -63,7 +65,7 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     /// <summary>After phase 1: a walk that removes the entries which do not outlast this recovery.</summary>
     public IEnumerable<int> Sweep() => WorkSlice.Walk(() => Count, place =>
     {
-        MasterDirectory.Entry entry = _entries.At(place);
+        MasterDirectory.Entry entry = Share.At(place);
         bool isValid = IsValid(entry);
         if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.KeepStaleEntries))
         {
@@ -72,7 +74,7 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
 
         if (!isValid || MemberFor(entry.Name) != view.Self)
         {
-            _entries.Remove(entry.Name);
+            Share.Remove(entry.Name);
         }
     });
 
@@ -95,31 +97,37 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     public MemberId MemberFor(ResourceName resource) => Rendezvous.Choose(resource, _shares);
 
     /// <summary>The master of a resource of this share; if it has none, <paramref name="asker"/> becomes it.</summary>
-    public MemberId FindOrAdd(ResourceName resource, MemberId asker) => _entries.FindOrAdd(resource, asker);
+    public MemberId FindOrAdd(ResourceName resource, MemberId asker) => Share.FindOrAdd(resource, asker);
 
     /// <summary>In a recovery: a member says that it masters a resource of this share.</summary>
     public void Enter(ResourceName resource, MemberId master)
     {
-        MasterDirectory.Entry known = _entries.Exchange(new(resource, master, view.Generation));
+        BeforeChange?.Invoke(resource);
+        MasterDirectory.Entry known = Share.Exchange(new(resource, master, view.Generation));
         Invariant.Check(known.Master == master || !IsValid(known), "a resource has one master");
     }
 
-    public void Remove(ResourceName resource) => _entries.Remove(resource);
+    public void Remove(ResourceName resource)
+    {
+        BeforeChange?.Invoke(resource);
+        Share.Remove(resource);
+    }
 
     public void ChangeMaster(ResourceName resource, MemberId former, MemberId master)
     {
-        Invariant.Check(_entries.Find(resource) == former, "only its master gives a tree away");
-        _entries.Change(resource, master);
+        Invariant.Check(Share.Find(resource) == former, "only its master gives a tree away");
+        BeforeChange?.Invoke(resource);
+        Share.Change(resource, master);
     }
 
     public void ServeLookup(MemberId from, ResourceName resource) =>
-        channel.Send(from, new LockMessageBody.MasterIs(resource, _entries.FindOrAdd(resource, from), TokenFloor));
+        channel.Send(from, new LockMessageBody.MasterIs(resource, Share.FindOrAdd(resource, from), TokenFloor));
 
     public void ServeForget(MemberId master, ResourceName resource, ulong tokens)
     {
-        if (_entries.Find(resource) == master)
+        if (Share.Find(resource) == master)
         {
-            _entries.Remove(resource);
+            Remove(resource);
             TokenFloor = Math.Max(TokenFloor, tokens);
         }
     }

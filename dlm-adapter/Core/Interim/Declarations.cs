@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 
@@ -10,7 +9,7 @@ namespace Cluster.Locks.Mastering;
 /// </summary>
 internal sealed class Declarations(LockSpaceView view, LocalLocks locks, ReliableChannel channel, Testimonies testimonies)
 {
-    private readonly SortedDictionary<MemberId, (List<byte> Bytes, bool IsWhole)> _received = [];
+    private readonly SortedDictionary<MemberId, (TestimonyReader? Reader, Testimony[] Whole)> _received = [];
     private MemberId[] _sentTo = [];
 
     /// <summary>One acknowledgement is enough, because the members exchange what they have.</summary>
@@ -41,14 +40,29 @@ internal sealed class Declarations(LockSpaceView view, LocalLocks locks, Reliabl
 
         // A release without this ability does not know the message.
         _sentTo = [.. peers.Where(peer => view.Abilities.Has(peer, Abilities.UseQuestions))];
-        testimonies.Send(own, _sentTo, isOwnDeclaration: true);
+        _ = testimonies.Send([own], _sentTo, isOwnDeclaration: true).Count(); // In one step: it serves no user any more.
     }
 
     public void Receive(MemberId from, LockMessageBody.TestimonyPart part)
     {
-        List<byte> bytes = _received.GetValueOrDefault(from).Bytes ?? [];
-        bytes.AddRange(part.Bytes.Span);
-        _received[from] = (bytes, part.IsLast);
+        _received.TryAdd(from, (new TestimonyReader(), []));
+        if (_received[from].Reader is not { } reader)
+        {
+            return;
+        }
+
+        try
+        {
+            reader.Add(part.Bytes.Span);
+            if (part.IsLast)
+            {
+                _received[from] = (null, reader.Finish());
+            }
+        }
+        catch (LockMessageFormatException)
+        {
+            _received[from] = (null, []); // As without a declaration, its trees are withheld.
+        }
     }
 
     /// <summary>A declaration becomes a testimony only at a start, so that it is part of the exchange.</summary>
@@ -56,10 +70,10 @@ internal sealed class Declarations(LockSpaceView view, LocalLocks locks, Reliabl
     {
         foreach (MemberId gone in _received.Keys.Where(member => !view.IsMember(member)).ToArray())
         {
-            _received.Remove(gone, out (List<byte> Bytes, bool IsWhole) declared);
-            if (declared.IsWhole && view.IsUnfenced(gone))
+            _received.Remove(gone, out (TestimonyReader? Reader, Testimony[] Whole) declared);
+            if (view.IsUnfenced(gone))
             {
-                Array.ForEach(TestimonyCodec.Decode(CollectionsMarshal.AsSpan(declared.Bytes)), testimonies.Add);
+                Array.ForEach(declared.Whole, testimonies.Add);
             }
         }
     }

@@ -38,4 +38,10 @@ internal enum InterimMutation
 
     /// <summary>Withhold trees that the summary of an unfenced member rules out (L6).</summary>
     IgnoreSummaries = 1 << 10,
+
+    /// <summary>Drop an unsettled tree that the testimony under way has not listed yet (S3).</summary>
+    DropBeforeTestifying = 1 << 11,
+
+    /// <summary>Grant on a tree whose declared lock is purged and not yet put back (S3).</summary>
+    ServeWhileReplacing = 1 << 12,
 }

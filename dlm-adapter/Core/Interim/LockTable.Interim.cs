@@ -15,44 +15,27 @@ public sealed partial class LockTable
 
     internal bool Withholds(LockId id) => IsWithheld is not null && TryGetRoot(id, out ResourceName root) && IsWithheld(root);
 
-    /// <summary>The locks that these owners hold, parents first, each in the mode that its owner may rely on.</summary>
-    internal List<LockRecord> HeldBy(ReadOnlySpan<MemberId> owners)
+    /// <summary>The place of a tree; negative if it is not here.</summary>
+    internal int PlaceOfTree(ResourceName root) => _roots.Find(root);
+
+    /// <summary>Lists what these owners hold in a tree, parents first, each in the mode that its owner may rely on.</summary>
+    internal void ListHeldAt(int place, ReadOnlySpan<MemberId> owners, BlockList<LockRecord> into)
     {
-        // Records are large, so they are made only when their number is known.
-        List<TableLock> unpacked = [];
-        List<int> packed = [];
-        for (int place = 0; place < _roots.Count; place++)
+        ref TableRoot root = ref _roots[place];
+        if (root.Unpacked is { } resource)
         {
-            ref TableRoot root = ref _roots[place];
-            if (root.Unpacked is { } resource)
-            {
-                FindHeld(resource, owners, unpacked);
-            }
-            else if (!root.IsIdle && owners.Contains(root.Holder.Owner))
-            {
-                packed.Add(place);
-            }
+            FindHeld(resource, owners, into);
         }
-
-        List<LockRecord> found = new(unpacked.Count + packed.Count);
-        foreach (TableLock held in unpacked)
+        else if (!root.IsIdle && owners.Contains(root.Holder.Owner))
         {
-            found.Add(Settle(ToRecord(held)));
-        }
-
-        foreach (int place in packed)
-        {
-            ref TableRoot root = ref _roots[place];
-            found.Add(new LockRecord(
+            into.Add(new LockRecord(
                 root.Name, root.Holder, Parent: default, TableLockState.Granted, root.Granted, root.Granted, root.Flags,
                 LockAttributes.None, root.Told, root.Operation, root.Token, TimeLeft: null));
         }
-
-        return found;
     }
 
     /// <summary>
-    /// Adds a lock from <see cref="HeldBy"/>, unless it is here. It may conflict with a replayed claim that was adopted while the
+    /// Adds a lock from <see cref="ListHeldAt"/>, unless it is here. It may conflict with a replayed claim that was adopted while the
     /// tree was withheld; both then exclude further grants.
     /// </summary>
     internal void Retain(in LockRecord record)
@@ -74,7 +57,7 @@ public sealed partial class LockTable
         resource.Granted.AddTail(retained);
     }
 
-    private static void FindHeld(TableResource resource, ReadOnlySpan<MemberId> owners, List<TableLock> into)
+    private void FindHeld(TableResource resource, ReadOnlySpan<MemberId> owners, BlockList<LockRecord> into)
     {
         FindInQueue(resource.Granted.Head, owners, into);
         FindInQueue(resource.Queued?.Converting.Head, owners, into);
@@ -84,13 +67,13 @@ public sealed partial class LockTable
         }
     }
 
-    private static void FindInQueue(TableLock? head, ReadOnlySpan<MemberId> owners, List<TableLock> into)
+    private void FindInQueue(TableLock? head, ReadOnlySpan<MemberId> owners, BlockList<LockRecord> into)
     {
         for (TableLock? held = head; held is not null; held = held.Next)
         {
             if (owners.Contains(held.Id.Owner))
             {
-                into.Add(held);
+                into.Add(Settle(ToRecord(held)));
             }
         }
     }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 
@@ -14,7 +13,7 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
     private const int PartBytes = 16 * 1024;
 
     private readonly List<(Testimony Given, MemberId[] KnownTo)> _all = [];
-    private readonly Dictionary<MemberId, List<byte>> _arriving = [];
+    private readonly Dictionary<MemberId, TestimonyReader> _arriving = [];
     private bool _isChanged;
 
     public IEnumerable<Testimony> All => _all.Select(each => each.Given);
@@ -46,43 +45,52 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
         _isChanged |= _all.RemoveAll(each => !view.Unfenced.Any(each.Given.Concerns)) > 0;
     }
 
-    /// <summary>Sends those that no coordinator relays.</summary>
-    public void SendToPeers()
-    {
-        foreach ((Testimony given, MemberId[] knownTo) in _all.Where(each => !IsRelayed(each.Given)))
-        {
-            Send(given, view.Peers.Except(knownTo), isOwnDeclaration: false);
-        }
-    }
+    /// <summary>A walk that sends those that it has now and that no coordinator relays.</summary>
+    public IEnumerable<int> SendToPeers() => _all.FindAll(each => !IsRelayed(each.Given))
+        .SelectMany(each => Send([each.Given], [.. view.Peers.Except(each.KnownTo)], isOwnDeclaration: false));
 
-    /// <summary>Sends the rest together, to the coordinator or from it.</summary>
-    public void Relay(MemberId[] peers)
+    /// <summary>A walk that sends the rest together, to the coordinator or from it.</summary>
+    public IEnumerable<int> Relay(MemberId[] peers)
     {
         if (Mutants.IsOn(view.Mutations, LockSpaceMutations.RelayNoTestimonies) && view.Self == view.MemberIds[0])
         {
-            return;
+            return [];
         }
 
-        foreach (var together in _all.Where(each => IsRelayed(each.Given)).GroupBy(each => each.KnownTo, each => each.Given))
-        {
-            if (peers.Except(together.Key).ToArray() is { Length: > 0 } lacking)
-            {
-                Send(TestimonyCodec.EncodeTogether(together), lacking, isOwnDeclaration: false);
-            }
-        }
+        return _all.FindAll(each => IsRelayed(each.Given)).GroupBy(each => each.KnownTo, each => each.Given)
+            .SelectMany(together => Send(together, [.. peers.Except(together.Key)], isOwnDeclaration: false));
     }
 
-    public void Send(Testimony given, IEnumerable<MemberId> peers, bool isOwnDeclaration) =>
-        Send(TestimonyCodec.Encode([given]), peers, isOwnDeclaration);
-
-    private void Send(byte[] encoded, IEnumerable<MemberId> peers, bool isOwnDeclaration)
+    /// <summary>A walk that encodes and sends them.</summary>
+    public IEnumerable<int> Send(IEnumerable<Testimony> together, MemberId[] peers, bool isOwnDeclaration)
     {
-        byte[][] parts = [.. encoded.Chunk(PartBytes)];
-        foreach (MemberId peer in peers)
+        if (peers.Length == 0)
         {
-            for (int i = 0; i < parts.Length; i++)
+            yield break;
+        }
+
+        List<byte> unsent = [];
+        foreach (byte[] piece in TestimonyCodec.EncodeTogether(together))
+        {
+            unsent.AddRange(piece);
+            while (unsent.Count > PartBytes)
             {
-                channel.Send(peer, new LockMessageBody.TestimonyPart(parts[i], IsLast: i == parts.Length - 1, isOwnDeclaration));
+                SendPart(PartBytes);
+            }
+
+            yield return 0;
+        }
+
+        SendPart(unsent.Count);
+
+        void SendPart(int length)
+        {
+            byte[] part = new byte[length];
+            unsent.CopyTo(0, part, 0, length);
+            unsent.RemoveRange(0, length);
+            foreach (MemberId peer in peers)
+            {
+                channel.Send(peer, new LockMessageBody.TestimonyPart(part, IsLast: unsent.Count == 0, isOwnDeclaration));
             }
         }
     }
@@ -94,11 +102,11 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
             return;
         }
 
-        _arriving.TryAdd(from, []);
-        _arriving[from].AddRange(part.Bytes.Span);
-        if (part.IsLast && _arriving.Remove(from, out List<byte>? whole))
+        _arriving.TryAdd(from, new TestimonyReader());
+        _arriving[from].Add(part.Bytes.Span);
+        if (part.IsLast && _arriving.Remove(from, out TestimonyReader? whole))
         {
-            Load(CollectionsMarshal.AsSpan(whole));
+            Array.ForEach(whole.Finish(), Learn);
         }
     }
 
@@ -114,7 +122,7 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
 
     // Long ones go directly, or the coordinator alone would have to send every name of the lock space to every member.
     private bool IsRelayed(Testimony given) => view.MeshLimit.IsExceeded
-        && given.Mastered.Length + given.Referrals.Length + given.Locks.Count <= view.MeshLimit.MaxRelayedEntries;
+        && given.Mastered.Count + given.Referrals.Count + given.Locks.Count <= view.MeshLimit.MaxRelayedEntries;
 
     private void Learn(Testimony given)
     {

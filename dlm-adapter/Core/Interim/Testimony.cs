@@ -21,12 +21,12 @@ internal sealed record Testimony(MemberId Witness, Generation Generation, ulong 
     public required MemberId[] Served { get; init; }
 
     /// <summary>Trees that the witness masters, and that get no other master in this generation.</summary>
-    public required ResourceName[] Mastered { get; init; }
+    public required IReadOnlyList<ResourceName> Mastered { get; init; }
 
     /// <summary>Trees for which another member must testify: it is their master, or takes part in their move.</summary>
-    public required (ResourceName Root, MemberId Member)[] Referrals { get; init; }
+    public required IReadOnlyList<(ResourceName Root, MemberId Member)> Referrals { get; init; }
 
-    /// <summary>What the subjects hold in the witness's table, parents before sub-locks.</summary>
+    /// <summary>What the subjects hold in the witness's table, parents before sub-locks. A lock may repeat.</summary>
     public required IReadOnlyList<LockRecord> Locks { get; init; }
 
     /// <summary>It lists all that the witness's own users hold; see <see cref="Declarations"/>.</summary>

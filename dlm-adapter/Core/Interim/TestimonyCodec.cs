@@ -8,19 +8,20 @@ internal static class TestimonyCodec
 {
     private const int PieceEntries = 256;
 
-    public static byte[] Encode(IEnumerable<Testimony> all) => Join(EncodeInPieces(all));
-
-    /// <summary>Leaves out the members and subjects that repeat. Release 0.7.0 can't read this form.</summary>
-    public static byte[] EncodeTogether(IEnumerable<Testimony> all)
+    /// <summary>
+    /// The bytes in pieces, with an empty piece for each visit of an entry. Leaves out the members and subjects that repeat, so
+    /// release 0.7.0 can read it only if it is one testimony.
+    /// </summary>
+    public static IEnumerable<byte[]> EncodeTogether(IEnumerable<Testimony> all)
     {
         Testimony[] ordered = [.. all.OrderBy(given => given.Generation)];
-        return Join(ordered.SelectMany((given, place) => PiecesOf(given, place == 0 ? null : ordered[place - 1])));
+        return ordered.SelectMany((given, place) => PiecesOf(given, place == 0 ? null : ordered[place - 1]));
     }
 
-    private static byte[] Join(IEnumerable<byte[]> pieces)
+    public static byte[] Encode(IEnumerable<Testimony> all)
     {
         List<byte> whole = [];
-        foreach (byte[] piece in pieces)
+        foreach (byte[] piece in EncodeInPieces(all))
         {
             whole.AddRange(piece);
         }
@@ -33,24 +34,38 @@ internal static class TestimonyCodec
     /// one object for each lock, which the garbage collector would copy while all threads wait.
     /// </summary>
     public static IEnumerable<byte[]> EncodeInPieces(IEnumerable<Testimony> all) =>
-        all.SelectMany(given => PiecesOf(given, null));
+        all.SelectMany(given => PiecesOf(given, null)).Where(piece => piece.Length > 0);
 
     /// <exception cref="LockMessageFormatException">The bytes are malformed, or a value is out of its bounds.</exception>
     public static Testimony[] Decode(ReadOnlySpan<byte> bytes)
     {
-        try
+        TestimonyReader reader = new();
+        reader.Add(bytes);
+        return reader.Finish();
+    }
+
+    // The length comes first, so it takes two passes.
+    private static IEnumerable<byte[]> PiecesOf(Testimony given, Testimony? previous)
+    {
+        int length = 0;
+        foreach (Proto.Testimony piece in Split(given, previous))
         {
-            Testimony? previous = null;
-            return [.. Proto.Testimonies.Parser.ParseFrom(bytes).All.Select(wire => previous = Read(wire, previous))];
+            length += piece.CalculateSize();
+            foreach (byte[] visit in VisitsOf(piece))
+            {
+                yield return visit;
+            }
         }
-        catch (InvalidProtocolBufferException malformed)
+
+        yield return Prefix(length);
+        foreach (byte[] bytes in Split(given, previous).SelectMany(piece => VisitsOf(piece).Append(piece.ToByteArray())))
         {
-            throw new LockMessageFormatException($"{bytes.Length} bytes are not testimonies ({malformed.Message})", malformed);
+            yield return bytes;
         }
     }
 
-    private static IEnumerable<byte[]> PiecesOf(Testimony given, Testimony? previous) => Split(given, previous)
-        .Select(piece => piece.ToByteArray()).Prepend(Prefix(Split(given, previous).Sum(piece => piece.CalculateSize())));
+    private static IEnumerable<byte[]> VisitsOf(Proto.Testimony piece) =>
+        Enumerable.Repeat<byte[]>([], piece.Mastered.Count + piece.Referrals.Count + piece.Locks.Count);
 
     private static byte[] Prefix(int length)
     {
@@ -97,27 +112,4 @@ internal static class TestimonyCodec
         Subjects = { given.Subjects.Select(member => member.Value) },
         Served = { given.Served.Select(member => member.Value) },
     };
-
-    private static Testimony Read(Proto.Testimony wire, Testimony? previous)
-    {
-        Testimony given = wire.RepeatsMembers && previous is not null
-            ? Read(wire) with { Members = previous.Members, Subjects = previous.Subjects }
-            : Read(wire);
-        return Array.Exists(given.Members, each => each.Id == given.Witness)
-            ? given
-            : throw BodyReader.Bad("witness", wire.Witness);
-    }
-
-    private static Testimony Read(Proto.Testimony wire) => new(new(wire.Witness), new(wire.Generation), wire.Serial)
-    {
-        Members = [.. wire.Members.Select(each => (new MemberId(each.Id), Weight(each.Weight), each.Key))],
-        Subjects = [.. wire.Subjects.Select(member => new MemberId(member))],
-        Served = [.. wire.Served.Select(member => new MemberId(member))],
-        Mastered = [.. wire.Mastered.Select(BodyReader.Name)],
-        Referrals = [.. wire.Referrals.Select(each => (BodyReader.Name(each.Root), new MemberId(each.Member)))],
-        Locks = [.. wire.Locks.Select(held => MoveCodec.Read(held).Record)],
-    };
-
-    private static int Weight(uint value) =>
-        value <= LockSpaceOptions.MaxWeight ? (int)value : throw BodyReader.Bad("weight", value);
 }

@@ -9,12 +9,13 @@ namespace Cluster.Locks.Mastering;
 /// </summary>
 internal sealed class WithheldTrees
 {
-    private readonly DirectoryShare[] _shares;
-    private readonly HashSet<MemberId> _witnesses;
-    private readonly HashSet<ResourceName> _mastered;
-    private readonly HashSet<ResourceName> _untraced;
+    private readonly NameSet _mastered = new();
+    private readonly NameSet _untraced = new();
+    private DirectoryShare[] _shares = [];
+    private HashSet<MemberId> _witnesses = [];
 
-    public WithheldTrees(MemberId[] unfenced, Testimony[] all, InterimMutation mutation)
+    /// <summary>A walk that must end before <see cref="Contains"/> is asked.</summary>
+    public IEnumerable<int> Learn(MemberId[] unfenced, Testimony[] all, InterimMutation mutation)
     {
         List<Testimony> valid = [.. all.Where(given => unfenced.All(given.Covers))];
         if (Mutants.IsOn(mutation, InterimMutation.CountEarlierTestimony))
@@ -24,12 +25,22 @@ internal sealed class WithheldTrees
 
         _shares = all.Length == 0 ? [] : DirectoryShare.Of(all[0].Members.Select(each => (each.Id, each.Weight)));
         _witnesses = FindWitnesses(valid, mutation);
-        _mastered = [.. valid.SelectMany(given => given.Mastered)];
-        _untraced =
-        [
-            .. valid.SelectMany(given => given.Referrals).Where(each => !_witnesses.Contains(each.Member))
-                .Select(each => each.Root),
-        ];
+        foreach (ResourceName root in valid.SelectMany(given => given.Mastered))
+        {
+            _mastered.Add(root);
+            yield return 0;
+        }
+
+        foreach ((ResourceName root, MemberId member) in valid.SelectMany(given => given.Referrals))
+        {
+            if (!_witnesses.Contains(member))
+            {
+                _untraced.Add(root);
+            }
+
+            yield return 0;
+        }
+
         if (Mutants.IsOn(mutation, InterimMutation.GrantUnknownShares))
         {
             _witnesses.UnionWith(unfenced);

@@ -14,13 +14,22 @@ internal sealed class Witness(
 {
     private readonly SortedSet<MemberId> _departed = [];
     private ulong _serial;
+    private TestimonyDraft? _draft;
+    private IEnumerator<int>? _walk;
 
     /// <summary>The other members of the generation that have not departed.</summary>
     public IEnumerable<MemberId> Remaining => view.Peers.Except(_departed);
 
     private bool CanTestify => view.IsRecovered && view.Policy == MasteringPolicy.Directory;
 
-    public void BeginGeneration() => _departed.Clear();
+    public void BeginGeneration()
+    {
+        _departed.Clear();
+        if (_draft is not null && !view.Unfenced.Any(_draft.Result.Concerns))
+        {
+            DropDraft();
+        }
+    }
 
     public void NoteDeparted(IReadOnlyList<MemberId> departed) => _departed.UnionWith(departed);
 
@@ -39,7 +48,7 @@ internal sealed class Witness(
         Disconnect(departed);
 
         // An unused tree is given back to its directory member, unless that is disconnected.
-        Testify(departed, served: [.. Remaining], root => _departed.Contains(directory.MemberFor(root)));
+        Testify(departed, served: [.. Remaining], root => departed.Contains(directory.MemberFor(root)));
     }
 
     /// <summary>A testimony withholds the trees that were in transit, so it is renewed when one has arrived.</summary>
@@ -49,6 +58,32 @@ internal sealed class Witness(
         {
             TestifyEarly();
         }
+
+        TryFinish();
+    }
+
+    /// <summary>Goes on with the testimony under way. True if none is left.</summary>
+    public bool TryFinish()
+    {
+        if (view.Slice.TryFinish(ref _walk) && _draft is not null)
+        {
+            testimonies.Add(_draft.Result);
+            DropDraft();
+        }
+
+        return _draft is null;
+    }
+
+    /// <summary>In one step, because no tick follows.</summary>
+    public void TestifyBeforeEnd()
+    {
+        TestifyLast(view.Peers);
+        while (_walk is not null)
+        {
+            _walk = _walk.MoveNext() ? _walk : null;
+        }
+
+        TryFinish();
     }
 
     /// <summary>Testifies as its last act in the generation.</summary>
@@ -74,16 +109,36 @@ internal sealed class Witness(
 
     private void Testify(MemberId[] subjects, MemberId[] served, Func<ResourceName, bool> staysHere)
     {
-        testimonies.Add(new Testimony(view.Self, view.Generation, ++_serial)
+        Testimony head = new(view.Self, view.Generation, ++_serial)
         {
             Members = [.. view.Members.Select(each => (each.Id, directory.WeightOf(each.Id)!.Value, each.KeyFingerprint))],
             Subjects = subjects,
             Served = served,
-            Mastered = [.. table.ResourceNames().Where(staysHere)],
-            Referrals = [.. directory.Entries.Concat(mover.InTransit).Where(each => MustBeNamed(each.Member))],
-            Locks = table.HeldBy(subjects),
-        });
+            Mastered = [],
+            Referrals = [],
+            Locks = [],
+        };
+        TestimonyDraft draft = new(head, table, directory.Share, staysHere);
+        foreach ((ResourceName root, MemberId member) in mover.InTransit)
+        {
+            draft.Refer(root, member);
+        }
 
-        bool MustBeNamed(MemberId member) => member != view.Self && !served.Contains(member);
+        _draft = draft;
+        _walk = draft.Walk().GetEnumerator();
+        directory.BeforeChange = draft.Preserve;
+        if (Mutants.IsOn(view.InterimMutation, InterimMutation.DropBeforeTestifying))
+        {
+            directory.BeforeChange = null;
+        }
+
+        TryFinish();
+    }
+
+    private void DropDraft()
+    {
+        _draft = null;
+        _walk = null;
+        directory.BeforeChange = null;
     }
 }

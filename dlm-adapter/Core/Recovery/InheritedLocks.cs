@@ -21,7 +21,11 @@ internal sealed class InheritedLocks(
     private readonly HashSet<MemberId> _departed = [];
 
     // Those whose master may have refused them without this member having heard it.
-    private readonly List<(ulong Number, MemberId Former)> _unconfirmed = [];
+    private BlockList<(ulong Number, MemberId Former)> _unconfirmed = new();
+    private BlockList<(ulong Number, MemberId Former)> _stillUnconfirmed = new();
+
+    // So many have passed RefuseIfGivenAway. The next recovery goes on there if this one is broken off.
+    private int _judged;
 
     // Only replayed locks have smaller tokens.
     private FencingToken _firstOwnToken;
@@ -77,39 +81,36 @@ internal sealed class InheritedLocks(
         }
     }
 
-    /// <summary>At the start of phase 1: unsettles the trees in which a replayed lock needs a master.</summary>
-    public void Declare()
+    /// <summary>At the start of phase 1. The walk unsettles the trees in which a replayed lock needs a master.</summary>
+    public IEnumerable<int> Declare()
     {
         if (IsOpen)
         {
             IsOpen = false;
             _firstOwnToken = FencingToken.Compose(view.Generation, 0);
-            RefuseThoseGivenAway();
         }
 
-        List<ResourceName> roots = [];
-        foreach ((ulong number, _) in _unconfirmed)
+        return WorkSlice.Each(Enumerable.Range(0, _unconfirmed.Count), DeclareAt);
+    }
+
+    /// <summary>The walk that prepares <see cref="Confirm"/>, after the last barrier.</summary>
+    public IEnumerable<int> Sift()
+    {
+        _stillUnconfirmed = new();
+        return WorkSlice.Each(_unconfirmed, each =>
         {
-            if (Find(number) is { } local && !view.IsMember(local.Route.Master))
+            if (Find(each.Number) is { } local && unsettled.Contains(local.Route.Name))
             {
-                roots.Add(local.Route.Name);
+                _stillUnconfirmed.Add(each);
             }
-        }
-
-        if (Mutants.IsOn(Mutation, ReplayMutation.TreesStaySettled))
-        {
-            return;
-        }
-
-        unsettled.Learn(roots);
+        });
     }
 
     /// <summary>
     /// At the end of a recovery. A master refuses claims as it completes one, and links keep order: whoever has finished a
     /// later recovery with that master has heard all its refusals.
     /// </summary>
-    public void Confirm() =>
-        _unconfirmed.RemoveAll(each => Find(each.Number) is not { } local || !unsettled.Contains(local.Route.Name));
+    public void Confirm() => _unconfirmed = _stillUnconfirmed;
 
     /// <summary>The lock is not its user's. It stays in NL, here as at its master, until the user releases it.</summary>
     public void Refuse(ulong number)
@@ -125,22 +126,39 @@ internal sealed class InheritedLocks(
         answers.Report(local, LockStatus.Lost);
     }
 
-    // A start names a member as departed only once, so the locks of any other were purged before this member joined.
-    private void RefuseThoseGivenAway()
+    private void DeclareAt(int place)
     {
-        foreach ((ulong number, MemberId former) in _unconfirmed)
+        (ulong number, MemberId former) = _unconfirmed[place];
+        if (place == _judged)
         {
-            bool isKept = _departed.Contains(former);
-            if (Mutants.IsOn(Mutation, ReplayMutation.AnyFormerMember))
-            {
-                isKept = true;
-            }
+            _judged++;
+            RefuseIfGivenAway(number, former);
+        }
 
-            if (Find(number) is { } local && (!isKept || local.Token >= _firstOwnToken))
-            {
-                local.Token = FencingToken.None;
-                Refuse(number);
-            }
+        if (Mutants.IsOn(Mutation, ReplayMutation.TreesStaySettled))
+        {
+            return;
+        }
+
+        if (Find(number) is { } local && !view.IsMember(local.Route.Master))
+        {
+            unsettled.Learn([local.Route.Name]);
+        }
+    }
+
+    // A start names a member as departed only once, so the locks of any other were purged before this member joined.
+    private void RefuseIfGivenAway(ulong number, MemberId former)
+    {
+        bool isKept = _departed.Contains(former);
+        if (Mutants.IsOn(Mutation, ReplayMutation.AnyFormerMember))
+        {
+            isKept = true;
+        }
+
+        if (Find(number) is { } local && (!isKept || local.Token >= _firstOwnToken))
+        {
+            local.Token = FencingToken.None;
+            Refuse(number);
         }
     }
 

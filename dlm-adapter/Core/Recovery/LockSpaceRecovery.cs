@@ -36,13 +36,18 @@ internal sealed class LockSpaceRecovery(
     UnsettledTrees unsettled,
     Remastering remastering,
     EarlyService early,
-    UnfencedLocks unfenced)
+    UnfencedLocks unfenced,
+    Witness witness)
 {
     private readonly PhaseBarrier _barrier = new(view, channel, peers);
     private readonly MasteredTrees _trees = new(view, table, channel, directory);
 
     // What is left of this member's part of the phase, or of its adoptions after the last one.
     private IEnumerator<int>? _part;
+
+    // What a coordinator has yet to relay before it ends phase 1.
+    private IEnumerator<int>? _relay;
+    private bool _isTestifying;
     private RecoveryPhase _phase;
     private MonotonicTime _phaseSince;
     private int _peersDone;
@@ -53,13 +58,15 @@ internal sealed class LockSpaceRecovery(
 
     private bool IsRecovering => view.State == LockSpaceState.Recovering;
 
+    private bool HasOwnWork => _part is not null || _relay is not null || _isTestifying;
+
     public void NoteDeparted(IReadOnlyList<MemberId> departed) => _departed = [.. departed];
 
     /// <summary>Greets new members, and drops from the table what the new generation must not find there.</summary>
     public void BeginGeneration()
     {
         _departed = [];
-        _part = null;
+        _part = _relay = null;
         BeginPhase(RecoveryPhase.Introduction);
         _barrier.BeginGeneration();
         remastering.BeginGeneration();
@@ -201,7 +208,7 @@ internal sealed class LockSpaceRecovery(
 
     public void Tick()
     {
-        if (_part is not null)
+        if (HasOwnWork && IsRecovering && !view.HasDeclared)
         {
             PassBarriers();
         }
@@ -209,7 +216,9 @@ internal sealed class LockSpaceRecovery(
 
     public void PassBarriers()
     {
-        if (_phase == RecoveryPhase.Introduction && AllHaveDone())
+        // The testimony is about the table as the last generation has left it, and is part of phase 1.
+        _isTestifying = _phase == RecoveryPhase.Introduction && !witness.TryFinish();
+        if (_phase == RecoveryPhase.Introduction && !_isTestifying && AllHaveDone())
         {
             Unfit ??= view.Abilities.Agree();
             if (Unfit is not null)
@@ -220,12 +229,13 @@ internal sealed class LockSpaceRecovery(
             PolicySwitch.Choose(view, table, peers);
             BeginPhase(RecoveryPhase.Directory);
             directory.Divide();
-            remastering.Inherited.Declare();
             _barrier.Choose();
-            unsettled.TellPeers(_barrier.Collectors);
-            unfenced.Testimonies.SendToPeers();
-            unfenced.Testimonies.Relay(_barrier.Collectors);
-            _part = (directory.IsKept ? [] : _trees.Tidy().Concat(_trees.TellDirectory())).GetEnumerator();
+            _part = remastering.Inherited.Declare()
+                .Concat(unsettled.TellPeers(_barrier.Collectors))
+                .Concat(unfenced.Testimonies.SendToPeers())
+                .Concat(unfenced.Testimonies.Relay(_barrier.Collectors))
+                .Concat(directory.IsKept ? [] : unsettled.DropAgain().Concat(_trees.Tidy()).Concat(_trees.TellDirectory()))
+                .GetEnumerator();
         }
 
         if (!TryFinishPart())
@@ -242,8 +252,11 @@ internal sealed class LockSpaceRecovery(
         {
             if (_barrier.Coordinates)
             {
-                unsettled.TellPeers(view.Peers);
-                unfenced.Testimonies.Relay(view.Peers);
+                _relay ??= unsettled.TellPeers(view.Peers).Concat(unfenced.Testimonies.Relay(view.Peers)).GetEnumerator();
+                if (!view.Slice.TryFinish(ref _relay))
+                {
+                    return;
+                }
             }
 
             _barrier.Pass();
@@ -253,7 +266,7 @@ internal sealed class LockSpaceRecovery(
             sender.SendWhatWasKept();
             IEnumerable<int> asMaster = directory.IsKept ? _trees.Purge().Concat(_trees.TellDirectory()).Concat(directory.Sweep())
                 : [];
-            _part = asMaster.Concat(unsettled.TellNewMasters(remastering.UsedTrees())).Concat(remastering.TellMasters())
+            _part = asMaster.Concat(unsettled.TellNewMasters(remastering.HasLockIn)).Concat(remastering.TellMasters())
                 .GetEnumerator();
             if (!TryFinishPart())
             {
@@ -271,7 +284,7 @@ internal sealed class LockSpaceRecovery(
         {
             _barrier.Pass();
             _phase = RecoveryPhase.None;
-            _part = (view.Unfenced.Count == 0 ? remastering.AdoptUnsettled() : []).GetEnumerator();
+            _part = remastering.Inherited.Sift().Concat(unfenced.Protect(remastering)).GetEnumerator();
             TryFinishPart();
         }
     }
@@ -281,7 +294,7 @@ internal sealed class LockSpaceRecovery(
 
     public string DescribeBarrier()
     {
-        if (_part is not null)
+        if (HasOwnWork)
         {
             return $"this member to go through its locks (recovery of generation {view.Generation.Value})";
         }
@@ -357,7 +370,7 @@ internal sealed class LockSpaceRecovery(
 
     private void Complete()
     {
-        unfenced.Protect(remastering);
+        unfenced.CompleteGeneration();
         remastering.Inherited.Confirm();
         unsettled.Clear();
         view.CompleteGeneration();

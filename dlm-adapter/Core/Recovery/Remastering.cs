@@ -21,19 +21,8 @@ internal sealed class Remastering(
 
     public void BeginGeneration() => _kept.Clear();
 
-    /// <summary>The root of each lock of this member.</summary>
-    public IEnumerable<ResourceName> UsedTrees()
-    {
-        for (int place = 0; place < locks.PackedCount; place++)
-        {
-            yield return locks.PackedAt(place).Name;
-        }
-
-        for (LocalLock? local = locks.First; local is not null; local = local.Next)
-        {
-            yield return local.Route.Name;
-        }
-    }
+    /// <inheritdoc cref="LocalLocks.HasLockIn"/>
+    public bool HasLockIn(ResourceName root) => locks.HasLockIn(root);
 
     /// <summary>As holder: sends each lock that has lost its master to the new one.</summary>
     public IEnumerable<int> TellMasters()
@@ -77,8 +66,8 @@ internal sealed class Remastering(
         }
     }
 
-    /// <inheritdoc cref="UnsettledClaims.GrantedAfter"/>
-    public HashSet<ResourceName> ClaimedAfter(Generation generation) => _kept.GrantedAfter(generation);
+    /// <inheritdoc cref="UnsettledClaims.FindGrantedAfter"/>
+    public IEnumerable<int> FindClaimedAfter(Generation generation, NameSet into) => _kept.FindGrantedAfter(generation, into);
 
     /// <summary>As new master, when all claims have arrived.</summary>
     public IEnumerable<int> AdoptUnsettled() =>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -8,20 +9,24 @@ namespace Cluster.Locks.Mastering;
 /// </summary>
 internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsettled)
 {
-    private readonly List<(MemberId Owner, AdoptedLock Held, int Depth)> _kept = [];
-    private readonly Dictionary<LockId, int> _depths = [];
+    private readonly GradualMap<LockId, StrongBox<int>> _depths = new();
+    private readonly StrongBox<int> _rootDepth = new(1);
+    private BlockList<(MemberId Owner, AdoptedLock Held, int Depth)> _kept = new();
 
     /// <summary>False for a claim on another tree.</summary>
     public bool TryKeep(MemberId owner, in AdoptedLock held)
     {
-        int above = 0;
+        StrongBox<int>? above = null;
         if (held.Parent == 0 ? !unsettled.Contains(held.Resource) : !_depths.TryGetValue(new(owner, held.Parent), out above))
         {
             return false;
         }
 
-        _depths[new LockId(owner, held.Number)] = above + 1;
-        _kept.Add((owner, held, above + 1));
+        LockId id = new(owner, held.Number);
+        StrongBox<int> depth = above is null ? _rootDepth : new(above.Value + 1);
+        _depths.Remove(id);
+        _depths.Add(id, depth);
+        _kept.Add((owner, held, depth.Value));
         return true;
     }
 
@@ -54,15 +59,18 @@ internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsett
         Clear();
     }
 
-    /// <summary>The resources with a kept claim that was granted in a later generation than this.</summary>
-    public HashSet<ResourceName> GrantedAfter(Generation generation) =>
-        [.. _kept.Where(each => each.Held.Token >= FencingToken.Compose(generation.Next, 0)).Select(each => each.Held.Resource)];
+    /// <summary>A walk that finds the resources with a kept claim that was granted in a later generation than this.</summary>
+    public IEnumerable<int> FindGrantedAfter(Generation generation, NameSet into) => WorkSlice.Walk(() => _kept.Count, at =>
+    {
+        if (_kept[at].Held.Token >= FencingToken.Compose(generation.Next, 0))
+        {
+            into.Add(_kept[at].Held.Resource);
+        }
+    });
 
     public void Clear()
     {
-        _kept.Clear();
-        _kept.TrimExcess();
+        _kept = new();
         _depths.Clear();
-        _depths.TrimExcess();
     }
 }

@@ -9,24 +9,17 @@ namespace Cluster.Locks.Mastering;
 /// </summary>
 internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, ReliableChannel channel, ResourceDirectory directory)
 {
-    private readonly PackedTable<Root> _roots = new();
+    private readonly NameSet _roots = new();
 
-    private IEnumerable<ResourceName> All => Enumerable.Range(0, _roots.Count).Select(place => _roots[place].Name);
-
-    public bool Contains(ResourceName root) => _roots.Count > 0 && _roots.Find(root) >= 0;
+    public bool Contains(ResourceName root) => _roots.Contains(root);
 
     public void Clear() => _roots.Clear();
 
-    /// <summary>Adds the moves that this member knows of, and drops all unsettled trees from the table.</summary>
-    public void BeginGeneration(IEnumerable<ResourceName> moving)
-    {
-        Learn([.. moving]);
-        foreach (ResourceName root in All)
-        {
-            table.DropTree(root);
-            directory.Remove(root);
-        }
-    }
+    /// <summary>Adds the moves that this member knows of.</summary>
+    public void BeginGeneration(IEnumerable<ResourceName> moving) => Learn([.. moving]);
+
+    /// <summary>A walk in phase 1 that drops what a recovery that was broken off has rebuilt of them.</summary>
+    public IEnumerable<int> DropAgain() => WorkSlice.Each(_roots.All, table.DropTree);
 
     /// <summary>Adds the trees that another member knows of, or that this one has replayed locks in.</summary>
     public void Learn(IReadOnlyList<ResourceName> roots)
@@ -36,39 +29,43 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
             // Once: what is here afterwards comes from its holders.
             if (!Contains(root))
             {
-                _roots.Add(new Root(root));
+                _roots.Add(root);
+                directory.Remove(root); // First, because it lets a testimony under way list the tree.
                 table.DropTree(root);
-                directory.Remove(root);
             }
         }
     }
 
-    public void TellPeers(MemberId[] peers)
+    public IEnumerable<int> TellPeers(MemberId[] peers)
     {
         if (view.HasFallenBack)
         {
-            return; // all trees are rebuilt: see PolicySwitch
+            yield break; // all trees are rebuilt: see PolicySwitch
         }
 
         if (Mutants.IsOn(view.Mutations, LockSpaceMutations.ForgetMoves))
         {
-            return;
+            yield break;
         }
 
         if (Mutants.IsOn(view.Mutations, LockSpaceMutations.RelayNoUnsettled) && view.Self == view.MemberIds[0])
         {
-            return;
+            yield break;
         }
 
-        foreach (ResourceName[] batch in All.Chunk(view.Options.BatchSize))
+        foreach (ResourceName[] batch in _roots.All.Chunk(view.Options.BatchSize))
         {
             Array.ForEach(peers, peer => channel.Send(peer, new LockMessageBody.Unsettled(batch)));
+            for (int told = 0; told < batch.Length; told++)
+            {
+                yield return told;
+            }
         }
     }
 
     /// <summary>A tree's new master may hear of it from a third member only after the first holder has sent its locks.</summary>
-    /// <param name="used">The trees that this member has locks in. In a large lock space it tells only their masters.</param>
-    public IEnumerable<int> TellNewMasters(IEnumerable<ResourceName> used)
+    /// <param name="isUsed">Whether this member has locks in a tree. In a large lock space it tells only of those.</param>
+    public IEnumerable<int> TellNewMasters(Func<ResourceName, bool> isUsed)
     {
         if (view.HasFallenBack)
         {
@@ -77,12 +74,10 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
 
         var batches = new MessageBatches<ResourceName>(
             channel, view.Options.BatchSize, static full => new LockMessageBody.Unsettled(full));
-        IEnumerable<ResourceName> told = view.MeshLimit.IsExceeded && _roots.Count > 0 ? [.. used.Where(Contains).Distinct()]
-            : All;
-        foreach (ResourceName root in told)
+        foreach (ResourceName root in _roots.All)
         {
             MemberId master = view.Policy == MasteringPolicy.LowestSlot ? view.Server : directory.MemberFor(root);
-            if (master != view.Self)
+            if (master != view.Self && (!view.MeshLimit.IsExceeded || isUsed(root)))
             {
                 batches.Add(master, root);
             }
@@ -91,10 +86,5 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
         }
 
         batches.SendRest();
-    }
-
-    private readonly record struct Root(ResourceName Name) : IPackedEntry
-    {
-        uint IPackedEntry.NumberHash => 0; // found by name only
     }
 }

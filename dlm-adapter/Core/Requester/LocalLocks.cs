@@ -72,6 +72,10 @@ internal sealed class LocalLocks(int unpacked)
         return found is not null;
     }
 
+    /// <summary>Whether this member has a lock in the tree. Nothing is unpacked.</summary>
+    public bool HasLockIn(ResourceName root) =>
+        _routes.TryGetValue(root, out Route? route) ? route.Locks > 0 : _packed.Find(root) >= 0;
+
     public Route RouteAt(int place) => _routes.At(place).Value;
 
     /// <summary>No lock is packed until <see cref="NextOfWalk"/> has returned null, so that none escapes the walk.</summary>

@@ -27,7 +27,7 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
     /// <summary>The lock summary that its last member has left.</summary>
     public string LastSummary { get; private set; } = "";
 
-    public bool HasInput => IsRunning && (Changes.Count > 0 || _inbox.Exists(link => link.Messages.Count > 0));
+    public bool HasInput => IsRunning && (Core.HasBacklog || Changes.Count > 0 || _inbox.Exists(link => link.Messages.Count > 0));
 
     public byte[] File { get; set; } = [];
 
@@ -174,6 +174,11 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
 
     private void CarryOut()
     {
+        if (Core.Visited > options.SliceSize)
+        {
+            group.Violations.Add($"work: {Self.NodeName} visited {Core.Visited} entries in one input");
+        }
+
         if (Core.TakeTestimonies() is { } changed)
         {
             EarlierFiles.Add(File);

@@ -14,6 +14,8 @@ internal sealed class ReplayGroup(LockSpaceOptions options, ReplayMutation mutat
 
     public MonotonicTime Now { get; set; } = new(1_000_000_000);
 
+    public int SliceSize => options.SliceSize;
+
     public ReplayFault Fault => fault;
 
     public ReplayChecker Checker => checker;

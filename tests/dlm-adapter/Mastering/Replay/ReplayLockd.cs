@@ -146,6 +146,11 @@ internal sealed class ReplayLockd(ReplayGroup group, GroupMember self, LockSpace
 
     private void CarryOut()
     {
+        if (core.Visited > group.SliceSize)
+        {
+            group.Checker.Violations.Add($"work: {self.NodeName} visited {core.Visited} entries in one input");
+        }
+
         foreach (OutgoingMessage message in core.Effects.Messages)
         {
             if (group.Members.Find(each => each.Self.Id == message.To) is { IsRunning: true } receiver)
