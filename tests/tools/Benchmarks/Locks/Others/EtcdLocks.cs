@@ -22,9 +22,9 @@ internal sealed class EtcdLocks : ILockService
     public string Name { get; }
 
     /// <summary>Null when it is not installed.</summary>
-    public static async Task<ILockService?> StartAsync(string folder, int members) =>
+    public static async Task<ILockService?> StartAsync(string folder) =>
         await EtcdCluster.VersionAsync() is { } version
-            ? new EtcdLocks(await EtcdCluster.StartAsync(folder, members), version)
+            ? new EtcdLocks(await EtcdCluster.StartAsync(folder, members: 1), version)
             : null;
 
     public async Task<ILockClient> ConnectAsync(int number)

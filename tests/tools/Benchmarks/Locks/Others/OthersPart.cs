@@ -10,7 +10,7 @@ internal static class OthersPart
 
     private static readonly int[] s_clients = [1, 16];
     private static readonly Func<string, Task<ILockService?>>[] s_services =
-        [OwnLocks.StartAsync, path => EtcdLocks.StartAsync(path, members: 1), PostgresLocks.StartAsync, RedisLocks.StartAsync];
+        [OwnLocks.StartAsync, EtcdLocks.StartAsync, PostgresLocks.StartAsync, RedisLocks.StartAsync];
 
     public static async Task<IReadOnlyList<ServiceRow>> RunAsync(LocksOptions options, string folder, Action<ServiceRow> tell)
     {

@@ -8,7 +8,10 @@ using Cluster.Benchmarks.Locks.Others;
 
 namespace Cluster.Benchmarks.Locks.Servers;
 
-/// <summary>Redlock on new names. It asks all servers at once, and each DEL shares a write with the next SET.</summary>
+/// <summary>
+/// Redlock on new names. It asks all three servers at once, and each DEL shares a write with the next SET. It has the lock when
+/// the two that it asked first have answered, which needs no poll. The third answer is read a round later.
+/// </summary>
 internal sealed class RedlockClient : ILockClient
 {
     private const int Digits = 9;
@@ -49,14 +52,11 @@ internal sealed class RedlockClient : ILockClient
             server.Write(_request);
         }
 
-        Span<byte> answer = stackalloc byte[":1\r\n+OK\r\n".Length];
-        foreach (SslStream server in _servers)
+        ReadGrant(_servers[0]);
+        ReadGrant(_servers[1]);
+        if (_taken > 1)
         {
-            server.ReadExactly(answer);
-            if (!answer.EndsWith("+OK\r\n"u8))
-            {
-                throw new IOException($"Redis answered '{Encoding.ASCII.GetString(answer).Trim()}'");
-            }
+            ReadGrant(_servers[2]);
         }
 
         return ValueTask.CompletedTask;
@@ -66,5 +66,15 @@ internal sealed class RedlockClient : ILockClient
     {
         _servers.ForEach(server => server.Dispose());
         return ValueTask.CompletedTask;
+    }
+
+    private static void ReadGrant(SslStream server)
+    {
+        Span<byte> answer = stackalloc byte[":1\r\n+OK\r\n".Length];
+        server.ReadExactly(answer);
+        if (!answer.EndsWith("+OK\r\n"u8))
+        {
+            throw new IOException($"Redis answered '{Encoding.ASCII.GetString(answer).Trim()}'");
+        }
     }
 }

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Cluster.Benchmarks.Locks.Others;
+using Cluster.Benchmarks.Etcd;
 
 namespace Cluster.Benchmarks.Locks.Service;
 
@@ -13,19 +13,22 @@ internal static class ContendedPart
         (double rate, double share) = await MeasureAsync(options, client => ServiceParts.TimeAsync(rig.Clients[client], Part));
         yield return new(Part, "one contended name, lockd", rate, "pairs/s");
         yield return new(Part, "the least share of its three clients", share, "%", AtLeast: 25);
-        await using ILockService? etcd = await EtcdLocks.StartAsync(rig.Folder, members: 3);
-        if (etcd is null)
+        if (await EtcdCluster.VersionAsync() is not { } version)
         {
             yield break;
         }
 
-        await using ILockClient first = await etcd.ConnectAsync(0);
-        await using ILockClient second = await etcd.ConnectAsync(0);
-        await using ILockClient third = await etcd.ConnectAsync(0);
-        ILockClient[] clients = [first, second, third];
-        (rate, share) = await MeasureAsync(options, client => clients[client].UseAsync().AsTask());
-        yield return new(Part, $"one contended name, {etcd.Name}", rate, "pairs/s");
-        yield return new(Part, "the least share of its three clients", share, "%");
+        using EtcdCluster etcd = await EtcdCluster.StartAsync(rig.Folder);
+        using EtcdMutex first = new(etcd.LeaderPort, 0);
+        using EtcdMutex second = new(etcd.LeaderPort, 1);
+        using EtcdMutex third = new(etcd.LeaderPort, 2);
+        EtcdMutex[] clients = [first, second, third];
+        await Task.WhenAll(clients.Select(client => client.GrantLeasesAsync()));
+        var unawaited = await MeasureAsync(options, client => clients[client].UseAsync(awaitsUnlock: false));
+        var awaited = await MeasureAsync(options, client => clients[client].UseAsync(awaitsUnlock: true));
+        (rate, share) = unawaited.Rate > awaited.Rate ? unawaited : awaited;
+        yield return new(Part, $"one contended name, etcd {version}", rate, "pairs/s");
+        yield return new(Part, "the least share of etcd's three clients", share, "%");
     }
 
     private static async Task<(double Rate, double LeastShare)> MeasureAsync(LocksOptions options, Func<int, Task> use)
@@ -39,6 +42,7 @@ internal static class ContendedPart
 
         async Task<int> CountAsync(int client)
         {
+            await Task.Yield(); // A client whose calls end at once must not run before the others have begun.
             int count = 0;
             for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < 2 * options.Each; count++)
             {
