@@ -31,7 +31,14 @@ public sealed partial class LockSpaceCore
     }
 
     /// <summary>Testifies about all other members, in case one of them fails. The next input must be <see cref="End"/>.</summary>
-    internal void TestifyBeforeEnd() => _witness.TestifyBeforeEnd();
+    internal void TestifyBeforeEnd()
+    {
+        _witness.TestifyLast(_view.Peers);
+        FinishTestimony();
+    }
+
+    /// <inheritdoc cref="Witness.Finish"/>
+    internal void FinishTestimony() => _witness.Finish();
 
     /// <summary>
     /// What to store for the next member on this node; null if that has not changed, and empty if nothing is to be kept.

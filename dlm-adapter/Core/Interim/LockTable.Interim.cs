@@ -35,8 +35,8 @@ public sealed partial class LockTable
     }
 
     /// <summary>
-    /// Adds a lock from <see cref="ListHeldAt"/>, unless it is here. It may conflict with a replayed claim that was adopted while the
-    /// tree was withheld; both then exclude further grants.
+    /// Adds a lock from <see cref="ListHeldAt"/>, unless it is here. It may conflict with a replayed claim that was adopted while
+    /// the tree was withheld; both then exclude further grants.
     /// </summary>
     internal void Retain(in LockRecord record)
     {

@@ -74,10 +74,9 @@ internal sealed class Witness(
         return _draft is null;
     }
 
-    /// <summary>In one step, because no tick follows.</summary>
-    public void TestifyBeforeEnd()
+    /// <summary>Ends the testimony under way in one step, because no tick follows.</summary>
+    public void Finish()
     {
-        TestifyLast(view.Peers);
         while (_walk is not null)
         {
             _walk = _walk.MoveNext() ? _walk : null;

@@ -121,9 +121,10 @@ internal sealed partial class LockSpaceHost
                 if (_options.Testimonies is not null && !AcceptsExpiredLease && HasSuspect)
                 {
                     Core.TestifyBeforeEnd();
-                    SaveTestimonies();
                 }
 
+                Core.FinishTestimony();
+                SaveTestimonies();
                 Core.End(reason);
                 Core.Effects.Clear(); // only the loss, which is reported already
             }
