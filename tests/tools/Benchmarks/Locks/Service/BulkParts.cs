@@ -11,6 +11,7 @@ internal static class BulkParts
     public const string Command = "lock-holder";
 
     private const double WaitMs = 50;
+    private const int Samples = 64;
 
     /// <summary>The holder's process: it keeps its locks until its input ends.</summary>
     public static async Task<int> HoldAsync(string socket, string count)
@@ -22,7 +23,7 @@ internal static class BulkParts
         }
 
         Console.WriteLine("ready");
-        _ = Console.ReadLine();
+        _ = await Task.Run(() => Console.ReadLine()); // This thread may be the one that reads from lockd.
         return 0;
     }
 
@@ -40,8 +41,12 @@ internal static class BulkParts
         double exit = await LongestWaitAsync(options, rig, async () =>
         {
             await holder.StopAsync();
-            await ServiceParts.TimeAsync(rig.Clients[1], "bulk-0");
-            await ServiceParts.TimeAsync(rig.Clients[1], $"bulk-{options.Resources - 1}");
+
+            // The order of the releases is lockd's choice, so it asks for names from all over.
+            for (long part = 0; part <= Samples; part++)
+            {
+                await ServiceParts.TimeAsync(rig.Clients[1], $"bulk-{(options.Resources - 1) * part / Samples}");
+            }
         });
         yield return new("exit", $"longest wait when a holder of {options.Resources} locks exits", exit, "ms", WaitMs);
         double expiry = await LongestWaitAsync(options, rig, () => Task.Delay(options.Quick ? 0 : 25_000));
