@@ -124,6 +124,9 @@ public static class FeatureLevels
     /// <summary>A service can have conditions, and can be left unmanaged, restarted or extended while it runs.</summary>
     public const uint ServiceCare = Rollback;
 
+    /// <summary>An unfencing outlasts a harmless change of its device, and a cut is not recorded as a power-on.</summary>
+    public const uint Fabrics = Rollback;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = Rollback;
 

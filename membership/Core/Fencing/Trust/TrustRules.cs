@@ -73,4 +73,11 @@ internal static class TrustRules
         && one.Config.Parameters.Equals(other.Config.Parameters)
         && one.Matcher.ListedByDevice == other.Matcher.ListedByDevice
         && one.PlugsOf(node).SequenceEqual(other.PlugsOf(node));
+
+    /// <summary>Whether a device stays in use for a node, and unfences it in the same way.</summary>
+    public static bool UnfenceAlike(FenceDeviceRecord one, FenceDeviceRecord other, NodeRecord node) =>
+        one.Config.Disabled == other.Config.Disabled
+        && one.Config.UnfencesAtJoin == other.Config.UnfencesAtJoin
+        && one.Config.OnRunsOnTarget == other.Config.OnRunsOnTarget
+        && one.Matcher.Match(node) == other.Matcher.Match(node);
 }

@@ -77,8 +77,12 @@ internal sealed class TrustTable(StateContext context, NodeTable nodes, Readines
             {
                 trust.Version = next.Version;
 
-                // A running member is unfenced again after every change. For one that is down that is too late.
-                trust.UnfencedIncarnation = node.State == NodeLifeState.Up ? 0 : trust.UnfencedIncarnation;
+                // It is too late to unfence a node again that is down.
+                bool staysUnfenced = node.State != NodeLifeState.Up
+                    || (context.FeatureLevel >= FeatureLevels.Fabrics
+                        && trust.Standing == DeviceStanding.StandingSeenOn
+                        && TrustRules.UnfenceAlike(former, next, node));
+                trust.UnfencedIncarnation = staysUnfenced ? trust.UnfencedIncarnation : 0;
                 Put(node, trust);
             }
         }

@@ -62,12 +62,72 @@ public sealed class FabricTrustTests
     }
 
     [Fact]
-    public void A_change_unfences_a_running_member_again()
+    public void A_longer_timeout_and_a_further_target_leave_a_running_member_unfenced()
     {
         _rig.Put(San("n3"));
         Unfence(_rig);
 
+        _rig.Put(Slower(San("n3", "n4")));
+        _rig.Run(1.5);
+
+        Assert.False(_rig.Target.AwaitsUnfencing);
+        Assert.Single(_rig.State.Operations);
+        _rig.Die();
+        Assert.True(_rig.Attempt(Cut(wasSeenOn: false)).Succeeded);
+    }
+
+    [Fact]
+    public void At_level_12_even_a_longer_timeout_unfences_a_running_member_again()
+    {
+        TrustRig rig = new(FeatureLevels.Tolerance);
+        rig.Put(San("n3"));
+        Unfence(rig);
+
+        rig.Put(Slower(San("n3")));
+
+        Assert.Equal("unproven", rig.Doubt(rig.KeyOf("san")));
+        Unfence(rig);
+    }
+
+    [Theory]
+    [InlineData("n3", true)]
+    [InlineData("n4", false)]
+    public void A_device_that_comes_back_into_use_unfences_again(string target, bool isDisabled)
+    {
+        _rig.Put(San("n3"));
+        Unfence(_rig);
+        FenceDeviceConfig unused = San(target);
+        unused.Disabled = isDisabled;
+        _rig.Put(unused);
+
+        _rig.Put(San("n3"));
+
+        Assert.True(_rig.Target.AwaitsUnfencing);
+        Unfence(_rig);
+    }
+
+    [Fact]
+    public void Any_change_unfences_a_running_member_that_has_read_off()
+    {
+        _rig.Put(San("n3"));
+        Unfence(_rig);
+        _rig.Probe(_rig.KeyOf("san"), isOn: false);
+        _rig.Run(2);
+
         _rig.Put(Slower(San("n3")));
+
+        Assert.True(_rig.Target.AwaitsUnfencing);
+    }
+
+    [Fact]
+    public void A_changed_parameter_unfences_a_running_member_again()
+    {
+        _rig.Put(San("n3"));
+        Unfence(_rig);
+        FenceDeviceConfig changed = San("n3");
+        changed.Parameters.Add(new DeviceParameter { Name = "devices", Value = "/dev/sdc" });
+
+        _rig.Put(changed);
 
         Assert.Equal("unproven", _rig.Doubt(_rig.KeyOf("san")));
         Unfence(_rig);
