@@ -63,7 +63,7 @@ internal static class OperationProjection
         TookMs = attempt.Ended ? attempt.TookMs : null,
     };
 
-    /// <summary>The ledger closes every reboot as <c>powered-on</c>, but a node that was only cut off stays cut off.</summary>
+    /// <summary>Below level 13, the ledger closes a reboot as <c>powered-on</c> even if the node stays cut off.</summary>
     private static string ResultOf(FenceOperation operation) =>
         operation is { Result: "powered-on", Evidence: Membership.Protocol.Evidence.FabricCut } ? "fenced" : operation.Result;
 }

@@ -109,7 +109,7 @@ internal sealed class FenceAttempts(
         }
         else if (operation.Phase == FencePhase.SwitchingOn && succeeded)
         {
-            ledger.Close(operation, "powered-on");
+            ledger.CloseReboot(operation);
         }
         else if (operation.Phase == FencePhase.SwitchingOn && operation.HasUsedAllSwitchOns)
         {

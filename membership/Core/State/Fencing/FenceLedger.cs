@@ -194,6 +194,11 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         });
     }
 
+    /// <summary>The end of a reboot unfences nothing, so a node that was only cut off stays fenced.</summary>
+    public void CloseReboot(FenceOperation operation) => Close(
+        operation,
+        context.FeatureLevel >= FeatureLevels.Fabrics && operation.Evidence == Evidence.FabricCut ? "fenced" : "powered-on");
+
     /// <summary>A node that has joined again needs nobody to switch it on.</summary>
     public void ClosePowerOns(NodeRecord node)
     {
@@ -207,7 +212,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
                 EndAttempt(waiting, running, true, Evidence.None, "", AttemptFailures.JoinedFirst, "", 0);
             }
 
-            Close(waiting, "powered-on");
+            CloseReboot(waiting);
         }
     }
 

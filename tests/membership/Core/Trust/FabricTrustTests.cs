@@ -206,6 +206,29 @@ public sealed class FabricTrustTests
         Assert.Equal(DeviceStanding.StandingUnseen, _rig.Recorded(_rig.KeyOf("san")));
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Tolerance, "powered-on")]
+    [InlineData(FeatureLevels.Fabrics, "fenced")]
+    public void A_reboot_that_only_cut_a_node_off_closes_as_fenced_from_level_13(uint level, string outcome)
+    {
+        StateDriver driver = new();
+        for (uint node = 1; node <= 3; node++)
+        {
+            driver.Join(node);
+        }
+
+        Assert.True(driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = level } }).Accepted);
+        driver.Down(3);
+        ulong operation = Assert.Single(driver.State.OpenOperations).Id.Value;
+        driver.Start(operation, 1, 1);
+        driver.End(operation, 1, true, Evidence.FabricCut);
+
+        driver.Start(operation, 2, 1, AttemptAction.SwitchOn);
+        driver.End(operation, 2, true);
+
+        Assert.Contains($"closed f{operation} {outcome}", driver.TakeEvents());
+    }
+
     private static FenceDeviceConfig San(params string[] targets)
     {
         FenceDeviceConfig san = StateDriver.Device("san", targets);
