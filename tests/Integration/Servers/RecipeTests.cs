@@ -10,7 +10,7 @@ namespace Cluster.Integration.Tests.Servers;
 public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedServers>
 {
     private const string Page = "docs/operating/recipes.md";
-    private const string Wait = "--wait --timeout 240";
+    private const string Wait = "--wait --timeout 270";
     private const string Writer = $"python3 {ServerRoom.HostFolder}/nfs-writer.py";
 
     private static string[] Blocks => ManualPage.Commands(Page);
@@ -44,6 +44,12 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
     public Task Nginx_is_restarted_and_moves_with_its_address() => servers.RunServicesAsync(async cluster =>
     {
         const string Address = "10.0.0.111";
+
+        // The package's own site listens on IPv6 too. The guests' kernel has none, so the installation would fail.
+        await cluster.OnAllAsync("""
+            mkdir -p /etc/nginx/sites-enabled
+            echo 'server { listen 80; root /var/www/html; }' > /etc/nginx/sites-enabled/default
+            """);
         await cluster.OnAllAsync($"{Blocks[1]}hostname > /var/www/html/index.html");
         await ApplyAsync(cluster, 1);
         Server first = await HolderAsync(cluster, Address);
@@ -86,7 +92,7 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
             Assert.Same(cluster.N2, await HolderAsync(cluster, Address));
 
             await cluster.ConsentAsync();
-            await cluster.N2.RunAsync($"clusterctl service move nfs n1 {Wait}");
+            await client.RunAsync($"clusterctl service move nfs n1 {Wait}");
             await ExpectWritesAsync(client);
 
             await client.RunAsync("touch /run/enough; await shows exited systemctl show -p SubState writer; umount /mnt/nfs");
@@ -101,17 +107,18 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
 
     private static async Task ApplyAsync(ServerCluster cluster, int recipe)
     {
+        // An emulated CPU may take longer than an agent advises, and longer to describe the agents than the command waits.
+        const string Key = "\n        ";
+        string file = ManualBlock.In("yaml").Where(block => block.Page == Page).ElementAt(recipe).Code
+            .With($"{Key}parameters:", $"{Key}startTimeout: 2m{Key}stopTimeout: 2m{Key}checkTimeout: 2m{Key}parameters:");
         await cluster.ConsentAsync();
 
-        // An emulated CPU may take longer to describe the agents than the command waits.
-        await cluster.N1.RunAsync(
-            "cat > recipe.yaml; await command clusterctl service apply -f recipe.yaml",
-            answer: ManualBlock.In("yaml").Where(block => block.Page == Page).ElementAt(recipe).Code);
-        await cluster.N1.RunAsync($"clusterctl service apply -f recipe.yaml {Wait}");
+        await cluster.N3.RunAsync("cat > recipe.yaml; await command clusterctl service apply -f recipe.yaml", answer: file);
+        await cluster.N3.RunAsync($"clusterctl service apply -f recipe.yaml {Wait}");
     }
 
     private static Task<string> RemoveAsync(ServerCluster cluster, string name) =>
-        cluster.N1.RunAsync($"clusterctl service stop {name} {Wait}; clusterctl service remove {name}");
+        cluster.N3.RunAsync($"clusterctl service stop {name} {Wait}; clusterctl service remove {name}");
 
     private static Task<Server> HolderAsync(ServerCluster cluster, string address) =>
         cluster.OnlyServerAsync($"shows {address}/24 ip address");
