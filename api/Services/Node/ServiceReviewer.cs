@@ -19,11 +19,13 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
     private static readonly TimeSpan s_late = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan s_lateAnswerLife = TimeSpan.FromMilliseconds(500);
 
-    private readonly ConcurrentDictionary<string, Lazy<string>> _answers = new();
+    private readonly ConcurrentDictionary<string, Lazy<Task<string>>> _answers = new();
     private readonly ConcurrentDictionary<(string Path, DateTime Written), Task<string?>> _metadata = new();
 
     /// <summary>Answers a <see cref="ServiceSpec"/> with a <see cref="ServiceReview"/>, both as JSON.</summary>
-    public string Answer(string question) => _answers.GetOrAdd(question, key => new Lazy<string>(() => AnswerOnce(key))).Value;
+    /// <remarks>The pool replaces a thread that waits for a task. One that waits for a lock would starve the review.</remarks>
+    public string Answer(string question) => _answers
+        .GetOrAdd(question, key => new Lazy<Task<string>>(() => Task.Run(() => AnswerOnce(key)))).Value.GetAwaiter().GetResult();
 
     private string AnswerOnce(string question)
     {
