@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cluster.Tests.Support;
 
 namespace Cluster.Packaging.Tests;
@@ -26,15 +27,22 @@ public sealed class DlmHelperTests : IDisposable
 
     [Theory]
     [Tier(Tier.Full)]
-    [InlineData("-TERM", "-TERM")]
-    [InlineData("-KILL", "-TERM", "-KILL")]
-    public async Task Users_of_a_file_system_are_asked_to_exit_before_they_are_killed(string endedBy, params string[] signals)
+    [InlineData("user", "HUP", 128 + 15)]
+    [InlineData("user", "TERM", 128 + 9)]
+    [InlineData("clusterd", "HUP", 0)]
+    public async Task Users_are_asked_to_exit_before_they_are_killed_and_daemons_are_spared(string name, string ignored, int code)
     {
-        await File.WriteAllTextAsync(_root["busy"], endedBy);
+        using Process user = Process.Start(
+            new ProcessStartInfo("env", [$"--ignore-signal={ignored}", "cat"]) { RedirectStandardInput = true })!;
+        Directory.CreateDirectory(_root[$"proc/{user.Id}"]);
+        await File.WriteAllTextAsync(_root[$"proc/{user.Id}/comm"], $"{name}\n");
+        File.CreateSymbolicLink(_root["busy"], $"/proc/{user.Id}/cwd");
 
-        Assert.Equal(0, (await RunAsync("release")).ExitCode);
+        int released = (await RunAsync("release")).ExitCode;
 
-        Assert.Equal([.. signals.Select(signal => $"fuser -k {signal} -M -m /srv/a b"), "umount /srv/a b"], Log[5..]);
+        user.StandardInput.Close();
+        await user.WaitForExitAsync();
+        Assert.Equal((code == 0 ? 1 : 0, code), (released, user.ExitCode));
     }
 
     [Fact]

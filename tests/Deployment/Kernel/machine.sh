@@ -1,6 +1,6 @@
 #!/bin/sh
 # Makes a mock of a machine with cluster storage: machine.sh ROOT. ROOT/bin has the tools, which log to ROOT/log.
-# As on a real one, each layer can be released only after those above it. ROOT/busy holds the signal that ends a user of /srv/a b.
+# As on a real one, each layer can be released only after those above it. /srv/a b is in use while ROOT/busy exists.
 set -eu
 cd "$1"
 mkdir -p bin proc/self dev/vg etc/ld.so.conf.d sys/block/md0/md/bitmap sys/block/md1/md/bitmap
@@ -40,8 +40,7 @@ tool umount 'case $1 in
   /srv/ext4) id=25 ;;
 esac
 sed -i "/^${id:-0} /d" proc/self/mountinfo'
-# shellcheck disable=SC2016
-tool fuser '! grep -qxe "$2" busy || rm busy'
+tool fuser 'ls proc | grep -vx self'
 tool vgchange '! grep -q vg-lv proc/self/mountinfo && rm dev/vg/lv || exit 5'
 tool lvmlockctl '[ -e dev/vg/lv ] || rm -r sys/kernel/dlm/lvm_*'
 tool mdadm '[ ! -e sys/kernel/dlm/lvm_vg ] && rm -r sys/block/md0 sys/kernel/dlm/array || exit 1'
