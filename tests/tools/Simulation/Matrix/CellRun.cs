@@ -11,6 +11,8 @@ namespace Cluster.Simulation.Matrix;
 /// <summary>Runs one cell: a healthy cluster, the work with its fault, and then the oracle.</summary>
 internal sealed class CellRun
 {
+    private const int ResourceTimeoutMs = 60_000;
+
     /// <summary>While anything is amiss, a good result counts only after this time, which outlasts a fence race.</summary>
     private static readonly long s_watch = SimTime.Seconds(30);
 
@@ -85,7 +87,8 @@ internal sealed class CellRun
     private void StartWorkload(Machine worked)
     {
         _users.Start();
-        ResourceSpec resource = new() { Name = "db", Agent = "pgsql", StartTimeoutMs = 60_000, StopTimeoutMs = 60_000 };
+        ResourceSpec resource =
+            new() { Name = "db", Agent = "pgsql", StartTimeoutMs = ResourceTimeoutMs, StopTimeoutMs = ResourceTimeoutMs };
         ServiceSpec spec = ServiceRules.Normalized(new()
         {
             Resources = [resource],
@@ -114,6 +117,10 @@ internal sealed class CellRun
     private Judgement Judge(PlannedWork work, CellFault fault)
     {
         (long began, bool wasGood) = (_world.Now, false);
+
+        // L7 adds a resource's timeouts. They run out only where no supervisor finishes a start or stop.
+        bool isAbandoned = _cell.Fault == FaultKind.SupervisorDeath && fault.Lasts;
+        TimeSpan limit = Oracle.Limit + TimeSpan.FromMilliseconds(isAbandoned ? ResourceTimeoutMs : 0);
         while (true)
         {
             _terminal.Wait(2);
@@ -132,7 +139,7 @@ internal sealed class CellRun
             _world.Trace.Line(0, $"oracle: {judgement}");
             bool isAmiss = judgement.Excuses.Count > 0 || work.IsShutDown || (fault.Lasts && fault.Target.IsOn);
             long left = isAmiss ? began + s_watch - _world.Now : 0;
-            bool isOver = judgement.Passes ? wasGood && left <= 0 : _world.Now > began + SimTime.Of(Oracle.Limit);
+            bool isOver = judgement.Passes ? wasGood && left <= 0 : _world.Now > began + SimTime.Of(limit);
             if (isOver || judgement.IsFinal)
             {
                 return judgement;
