@@ -154,6 +154,8 @@ run_tests() {
   # Most processes live for less than a minute. Profile-guided compilation, and optimizing a method before its 1024th call,
   # cost them more than they gain.
   export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
+  # Mapping compiled code twice, once to write and once to run it, takes a quarter of a short program's start.
+  export DOTNET_EnableWriteXorExecute=0
   # With several suites at once, an idle thread that spins takes the CPU from one that has work.
   export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   [ "$tier $#" != "default 0" ] || begin_release_build
