@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Cluster.Tests.DevCluster;
 
 namespace Cluster.Api.Server.Tests.Support;
 
@@ -27,17 +28,15 @@ internal sealed partial class ClusterdProcess : IDisposable
     /// <param name="args">Its arguments.</param>
     public static ClusterdProcess Start(string programs, IReadOnlyDictionary<string, string> environment, params string[] args)
     {
-        var start = new ProcessStartInfo("dotnet")
+        // The packaged daemon is what users run, and starts in a tenth of the time.
+        string[] command = programs == AppContext.BaseDirectory && ProgramPaths.Shipped is not null
+            ? [ProgramPaths.Clusterd, .. args]
+            : ["dotnet", Path.Combine(programs, "clusterd.dll"), .. args];
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.ArgumentList.Add(Path.Combine(programs, "clusterd.dll"));
-        foreach (string arg in args)
-        {
-            start.ArgumentList.Add(arg);
-        }
-
         foreach ((string name, string value) in environment)
         {
             start.Environment[name] = value;
