@@ -14,6 +14,7 @@ public sealed class RequiredInputTests
         "DELETE /v1/locks/{space}/orphans ?name",
         "PATCH /v1/settings set",
         "POST /v1/join token",
+        "POST /v1/revocations user",
         "PUT /v1/fencing/devices/{name} device.parameters",
         "PUT /v1/fencing/devices/{name} device.targets.names",
         "PUT /v1/fencing/topology levels.targets.names",
