@@ -152,7 +152,8 @@ internal sealed class CheckerSet
             _world.Trace.Mix(entry.Payload.Span);
             if (_world.Trace.HasText)
             {
-                _world.Trace.Line(at.Machine.Number, $"commits {entry.Index}/{entry.Term} {MessageText.CommandText(entry.Payload)}");
+                string what = entry.Kind == EntryKind.Configuration ? "configuration" : MessageText.CommandText(entry.Payload);
+                _world.Trace.Line(at.Machine.Number, $"commits {entry.Index}/{entry.Term} {what}");
             }
         }
 
