@@ -26,7 +26,8 @@ public sealed class BadStateTests(Browser browser)
             Assert.True(times == 1, $"{state}: '{row.Text}' is there {times} times:\n{shown}");
             if (row.Cause == AttentionCauses.FencingFailed)
             {
-                Assert.DoesNotContain("Fencing ready", shown, StringComparison.OrdinalIgnoreCase);
+                Assert.DoesNotMatch(@"(?i)Fencing ready\s+\d+ of \d+", shown);
+                Assert.Matches(@"(?i)Fencing\s+Failing", shown);
             }
 
             if (row.Quorum != 0)
