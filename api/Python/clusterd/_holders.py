@@ -10,6 +10,7 @@ import threading
 import time
 
 from ._link import Link, wait_for
+from ._starts import STARTS
 from ._wire import Message, connect, encode
 
 _LOCKD_TIMEOUT_S = 15.0
@@ -37,7 +38,7 @@ class Holders:
             self._used.pop(identity(welcome), None)
         if not is_confirmed and welcome.number("holder_scope"):
             with contextlib.suppress(RuntimeError):  # Without a thread, the exit of the process releases it.
-                _thread.start_new_thread(self._report, (path, space, welcome, os.getpid()))
+                _thread.start_new_thread(STARTS.of(self._report, path, space, welcome, os.getpid()), ())
 
     def _reset(self) -> None:
         self._process = os.getpid()

@@ -9,6 +9,7 @@ import weakref
 from collections.abc import Callable, Coroutine
 
 from ._errors import ClusterError
+from ._starts import STARTS
 from ._waits import Flag
 
 
@@ -73,11 +74,11 @@ class Request:
     def call_on_lost(self, wait_s: float = 0) -> None:
         if self.on_lost:
             # On another thread, so that it may wait, also for a lock.
-            thread = threading.Thread(target=self.run_on_lost, name="lock lost", daemon=True)
             try:
+                thread = threading.Thread(target=STARTS.of(self.run_on_lost), name="lock lost", daemon=True)
                 thread.start()
             except RuntimeError:
-                thread.run()  # There are no more threads, and the work must stop all the same.
+                self.run_on_lost()  # There are no more threads, and the work must stop all the same.
             else:
                 thread.join(wait_s)
 

@@ -16,6 +16,7 @@ from ._link import Bell, is_green, wait_for
 from ._record import inherited
 from ._request import Request
 from ._session import LOST, Session
+from ._starts import STARTS
 from ._waits import Flag
 from ._wire import Address, encode, frame
 
@@ -46,7 +47,7 @@ class Runner:
         """May be repeated. Unlike threading.Thread, it has no step at which an exception would leave a mutex locked."""
         if self._unstarted:
             RUNNERS.add(self)
-            _thread.start_new_thread(self._run, ())
+            _thread.start_new_thread(STARTS.of(self._run), ())
 
     def run_until(self, flag: Flag, timeout: float | None) -> None:
         deadline = time.monotonic() + (float("inf") if timeout is None else timeout)
@@ -177,6 +178,7 @@ def _after_exec() -> None:
 
 def _at_exit() -> None:
     """Without a goodbye, lockd would log a broken session for each program."""
+    STARTS.end()
     _disown()
     for table in [each.table for each in RUNNERS.copy() if not each.table.in_use()]:
         table.is_retired = True

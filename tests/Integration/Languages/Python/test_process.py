@@ -1,6 +1,7 @@
 """Locks through exec, the interpreter's exit and green threads. Each holder is a program of its own."""
 
 import importlib.util
+import sys
 import unittest
 
 from support import start_lockds
@@ -45,6 +46,26 @@ class ProcessTests(unittest.TestCase):
                 threading.Thread(target=lambda: threading.main_thread().join() or flush("thread")).start()
                 """)
             self.assertEqual(["thread", "atexit", "finalizer"], lines)
+
+    @unittest.skipIf(sys.version_info >= (3, 12), "the interpreter sees to that itself")
+    def test_no_thread_is_starting_when_the_interpreter_ends(self):
+        program = """
+            import _thread, contextlib, time
+            clusterd._starts._START_TIMEOUT_S = 60
+            asked, running, start = [], [], _thread.start_new_thread
+            def start_late(function, arguments):
+                asked.append(function)
+                start(lambda: time.sleep(0.2) or running.append(function) or function(*arguments), ())
+                raise KeyboardInterrupt
+            _thread.start_new_thread = start_late
+            with contextlib.suppress(KeyboardInterrupt):
+                locks.acquire("early")
+            def last():
+                print(len(running))
+                locks.acquire("last", timeout=60).release()
+                print(len(asked))
+            """
+        self.assertEqual(["1", "1"], self.here.output_of(program, before="import atexit; atexit.register(lambda: last())"))
 
     def test_gevent(self):
         self.run_green("gevent", "import gevent.monkey; gevent.monkey.patch_all(ssl=False)")
