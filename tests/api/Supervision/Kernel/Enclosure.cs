@@ -71,6 +71,10 @@ internal static class Enclosure
         return await ProbeAsync(order);
     }
 
+    /// <summary>A stop that must use up its time.</summary>
+    public static Task FailToStopAsync(ResourceOrder order) =>
+        ExpectAsync(order with { Action = ResourceAction.Stop }, ResourceOutcome.TimedOut);
+
     private static async Task<ResourceResult> ExpectAsync(ResourceOrder order, ResourceOutcome outcome)
     {
         await using StreamWriter log = File.AppendText("/run/log");
