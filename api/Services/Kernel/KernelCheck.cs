@@ -17,13 +17,16 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
     /// <summary>A scan by udev or LVM may claim a device for a moment.</summary>
     private static readonly TimeSpan s_moment = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan s_unmountTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<string, Task<string?>> _searches = new();
 
+    public static bool IsMount(ResourceSpec resource) => ServiceRules.SplitAgent(resource.Agent ?? "")?.Type == "Filesystem";
+
     /// <summary>The resource that mounts the file system with this file; null if none does.</summary>
     public static ResourceSpec? DiskOf(string file, IEnumerable<ResourceSpec> resources) => resources.LastOrDefault(each =>
-        ServiceRules.SplitAgent(each.Agent ?? "")?.Type == "Filesystem"
+        IsMount(each)
         && each.Parameters?.GetValueOrDefault("directory") is { Length: > 1 } folder
         && file.StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal));
 
@@ -46,14 +49,38 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
     /// </summary>
     public async Task AssistAsync(ResourceOrder order, Task stop)
     {
-        if (ServiceRules.SplitAgent(order.Resource.Agent ?? "")?.Type == "Filesystem"
-            && await Task.WhenAny(stop, Task.Delay(s_moment)).ConfigureAwait(false) != stop)
+        if (IsMount(order.Resource) && await Task.WhenAny(stop, Task.Delay(s_moment)).ConfigureAwait(false) != stop)
         {
             await ClearAsync(order, ResourcePrograms.TimeoutOf(order) - s_moment).ConfigureAwait(false);
         }
     }
 
-    private async Task<string?> RunAsync(ResourceOrder order, TimeSpan time, bool removes)
+    /// <summary>
+    /// Unmounts what a stop of Filesystem has failed to. The agent must have ended: on a folder that is no longer mounted, it
+    /// would kill the users of the parent file system.
+    /// </summary>
+    /// <returns>Whether the folder was mounted, and no longer is.</returns>
+    public async Task<bool> UnmountAsync(ResourceOrder order)
+    {
+        return await RunAsync(order, s_unmountTime, Unmount).ConfigureAwait(false) is null;
+
+        string? Unmount()
+        {
+            if (order.Resource.Parameters is not { } parameters || BusyMount.Of(parameters, programs) is not { } mount)
+            {
+                return "there is nothing that may be unmounted";
+            }
+
+            // The try that uses up the time may be the one that succeeds.
+            _ = Await(order, mount, s_unmountTime, removes: true);
+            return mount.Find(0)?.Text;
+        }
+    }
+
+    private Task<string?> RunAsync(ResourceOrder order, TimeSpan time, bool removes) =>
+        RunAsync(order, time, () => Search(order, time, removes));
+
+    private async Task<string?> RunAsync(ResourceOrder order, TimeSpan time, Func<string?> work)
     {
         try
         {
@@ -64,7 +91,7 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
             }
 
             Task<string?> search = _searches[order.Service] = Task.Factory.StartNew(
-                () => Search(order, time, removes),
+                () => Attempt(work),
                 CancellationToken.None,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default);
@@ -76,21 +103,26 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
         }
     }
 
-    private string? Search(ResourceOrder order, TimeSpan time, bool removes)
+    private static string? Attempt(Func<string?> work)
     {
         try
         {
-            // Of two resources on one device, such as subvolumes, the first stops last and is checked for both.
-            return FootprintOf(order.Resource, order.IsForeign) is { } footprint
-                && order.Earlier.All(earlier => earlier.Agent != order.Resource.Agent
-                    || FootprintOf(earlier, order.IsForeign)?.Identity != footprint.Identity)
-                ? Await(order, footprint, time, removes)
-                : null;
+            return work();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or Win32Exception)
         {
             return Words.Safe($"can't check whether it is stopped: {error.Message}");
         }
+    }
+
+    private string? Search(ResourceOrder order, TimeSpan time, bool removes)
+    {
+        // Of two resources on one device, such as subvolumes, the first stops last and is checked for both.
+        return FootprintOf(order.Resource, order.IsForeign) is { } footprint
+            && order.Earlier.All(earlier => earlier.Agent != order.Resource.Agent
+                || FootprintOf(earlier, order.IsForeign)?.Identity != footprint.Identity)
+            ? Await(order, footprint, time, removes)
+            : null;
     }
 
     private string? Await(ResourceOrder order, IFootprint footprint, TimeSpan time, bool removes)

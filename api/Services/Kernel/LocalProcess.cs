@@ -13,6 +13,8 @@ internal sealed record LocalProcess(int Id, string Name, ulong StartTicks)
     /// <summary>Whether its end could cost the node its locks or its power.</summary>
     public bool IsVital => Id == 1 || Id == Environment.ProcessId || Name is "clusterd" or "lockd" or "cluster-dlmd";
 
+    public bool IsRunning => ProcessStat.TryRead(Folder) is { IsDead: false } stat && stat.StartTicks == StartTicks;
+
     public static List<LocalProcess> All()
     {
         List<LocalProcess> all = [];

@@ -21,14 +21,22 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
     {
         string name = parameters.GetValueOrDefault("device", "");
         bool isExempt = s_exempt.Contains(parameters.GetValueOrDefault("fstype", ""))
-            || parameters.GetValueOrDefault("options", "").Split(',').Any(option => option is "bind" or "rbind")
+            || IsBind(parameters)
             || (isForeign && !MountedDevice.IsWorldwide(name));
-        bool mayForce = parameters.GetValueOrDefault("force_unmount", "")
-            is "" or "safe" or "move" or "yes" or "true" or "1" or "YES" or "TRUE" or "True" or "ja" or "on" or "ON";
         return !isExempt && MountedDevice.Named(name, programs) is { } found
-            ? new MountFootprint(found, Resolved(parameters.GetValueOrDefault("directory", "/")), mayForce)
+            ? new MountFootprint(found, DirectoryOf(parameters), MayForce(parameters))
             : null;
     }
+
+    public static bool IsBind(IReadOnlyDictionary<string, string> parameters) =>
+        parameters.GetValueOrDefault("options", "").Split(',').Any(option => option is "bind" or "rbind");
+
+    public static bool MayForce(IReadOnlyDictionary<string, string> parameters) =>
+        parameters.GetValueOrDefault("force_unmount", "")
+            is "" or "safe" or "move" or "yes" or "true" or "1" or "YES" or "TRUE" or "True" or "ja" or "on" or "ON";
+
+    public static string DirectoryOf(IReadOnlyDictionary<string, string> parameters) =>
+        Resolved(parameters.GetValueOrDefault("directory", "/"));
 
     public Leftover? Find(int signal)
     {

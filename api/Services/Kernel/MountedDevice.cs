@@ -62,14 +62,20 @@ internal sealed partial record MountedDevice(string Path, uint Major, uint Minor
     public bool IsUsedBy(LocalProcess process, HashSet<ulong> mounts)
     {
         string mapped = $"{Major:x2}:{Minor:x2}";
-        string[] links = [$"{process.Folder}/cwd", $"{process.Folder}/root", $"{process.Folder}/exe", .. process.Descriptors()];
-        return links.Any(link => StatusOf(link) is { } file
+        return LinksOf(process).Any(link => StatusOf(link) is { } file
                 && (file.FileSystem == ((ulong)Minor << 32 | Major) || mounts.Contains(file.Mount)))
             || process.LinesOf("maps").Any(line => line.Split(' ', 5) is [_, _, _, var device, _] && device == mapped);
     }
 
     /// <summary>Whether a process has the device itself open, as fsck does.</summary>
     public bool IsOpenIn(LocalProcess process) => process.Descriptors().Any(link => At(link)?.Number == Number);
+
+    /// <summary>Whether a process has a file open, or works, in one mount of any file system.</summary>
+    public static bool HasFileOn(LocalProcess process, ulong mount) =>
+        LinksOf(process).Any(link => StatusOf(link)?.Mount == mount);
+
+    private static string[] LinksOf(LocalProcess process) =>
+        [$"{process.Folder}/cwd", $"{process.Folder}/root", $"{process.Folder}/exe", .. process.Descriptors()];
 
     private static MountedDevice? At(string path) => StatusOf(path) is { } file && (file.Mode & Libc.S_IFMT) == Libc.S_IFBLK
         ? new MountedDevice(path, file.DeviceMajor, file.DeviceMinor)

@@ -92,6 +92,15 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                     : new ResourceResult(ResourceOutcome.Failed, Unkillable);
             }
 
+            if (isStop && isSettled && result.Outcome is ResourceOutcome.Failed or ResourceOutcome.TimedOut
+                && KernelCheck.IsMount(order.Resource)
+                && await record.SettleAsync().ConfigureAwait(false)
+                && await _kernel.UnmountAsync(order).ConfigureAwait(false))
+            {
+                deadline = BootTime.Now + ResourcePrograms.TimeoutOf(order);
+                result = await CallAsync(order, command, SecretsOf(order), record).ConfigureAwait(false);
+            }
+
             if (isStop && result.Outcome == ResourceOutcome.Success)
             {
                 await _kernel.ClearAsync(order, deadline - BootTime.Now).ConfigureAwait(false);
