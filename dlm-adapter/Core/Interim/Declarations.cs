@@ -15,6 +15,8 @@ internal sealed class Declarations(LockSpaceView view, LocalLocks locks, Reliabl
     /// <summary>One acknowledgement is enough, because the members exchange what they have.</summary>
     public bool IsUnderWay => _sentTo.Length > 0 && Array.TrueForAll(_sentTo, peer => channel.IdleSince(peer) is null);
 
+    public Action<MemberId, string>? Dropped { get; set; }
+
     public void Declare(IEnumerable<MemberId> peers)
     {
         if (view.LastCompleted == Generation.Zero || view.HasDeclared)
@@ -59,9 +61,10 @@ internal sealed class Declarations(LockSpaceView view, LocalLocks locks, Reliabl
                 _received[from] = (null, reader.Finish());
             }
         }
-        catch (LockMessageFormatException)
+        catch (LockMessageFormatException malformed)
         {
             _received[from] = (null, []); // As without a declaration, its trees are withheld.
+            Dropped?.Invoke(from, malformed.Message);
         }
     }
 

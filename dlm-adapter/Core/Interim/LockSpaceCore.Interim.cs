@@ -18,6 +18,9 @@ public sealed partial class LockSpaceCore
     /// <summary>Sends the others a list of its users' locks. From now on it answers neither users nor members.</summary>
     internal void DeclareLocks() => _declarations.Declare(_witness.Remaining);
 
+    /// <summary>Reports the sender and the fault of each malformed declaration. The watcher must give no input.</summary>
+    internal void WatchDroppedDeclarations(Action<MemberId, string> watch) => _declarations.Dropped = watch;
+
     /// <summary>A member of the generation, or an unfenced one whose locks it keeps.</summary>
     internal GroupMember? FindOwner(MemberId id) => _view.FindOwner(id);
 

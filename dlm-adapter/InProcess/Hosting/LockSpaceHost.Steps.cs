@@ -311,6 +311,13 @@ internal sealed partial class LockSpaceHost
     private partial void LogEnded(string space, ulong member, string reason);
 
     [LoggerMessage(
+        EventId = 4123,
+        Level = LogLevel.Warning,
+        Message = "Lock space {Space}: dropped the list of locks that member {Member} sent before its exit, because {Fault}. "
+            + "Resources that it may hold can stay blocked until its lock manager is back or its node is fenced")]
+    private partial void LogDroppedDeclaration(string space, ulong member, string fault);
+
+    [LoggerMessage(
         EventId = 4350,
         Level = LogLevel.Information,
         Message = "Lock space {Space}, member {Member}: its node counts as {State} for mastering (CPU load {Percent} %)")]

@@ -37,6 +37,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         Endpoint = endpoint;
         GateQueue = new GateQueue(Gate);
         Core = new LockSpaceCore(OptionsOfCore(options, group.Id));
+        Core.WatchDroppedDeclarations((sender, fault) => LogDroppedDeclaration(Name, sender.Value, fault));
         options.Testimonies?.LoadInto(Core);
         if (options.Summaries is { } summaries)
         {

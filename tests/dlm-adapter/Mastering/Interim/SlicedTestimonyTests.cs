@@ -44,6 +44,24 @@ public sealed class SlicedTestimonyTests
     }
 
     [Fact]
+    public void A_malformed_declaration_is_reported_once()
+    {
+        Begin(LockMode.EX, default);
+        List<MemberId> reported = [];
+        _space[1].WatchDroppedDeclarations((sender, _) => reported.Add(sender));
+        _space[3].DeclareLocks();
+        LockMessage damaged = _space[3].Effects.Messages.First(each => each.To.Value == 1).Message with
+        {
+            Body = new LockMessageBody.TestimonyPart(new byte[2], IsLast: false, IsOwnDeclaration: true),
+        };
+
+        _space[1].Receive(new MemberId(3), damaged, _space.Now);
+        _space[1].Receive(new MemberId(3), damaged with { Sequence = damaged.Sequence + 1 }, _space.Now);
+
+        Assert.Equal(new MemberId(3), Assert.Single(reported));
+    }
+
+    [Fact]
     public void A_declared_lock_is_protected_between_slices()
     {
         Assert.Equal(0, GrantsBesideDeclaration(default));
