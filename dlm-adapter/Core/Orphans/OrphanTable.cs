@@ -10,6 +10,7 @@ namespace Cluster.Locks.Hosting;
 internal sealed class OrphanTable(UserLocks users, OrphanRules rules)
 {
     private readonly SortedDictionary<ResourceName, List<HostedOrphan>> _orphans = [];
+    private readonly List<(IEnumerable<HostedLock> Locks, int Process)> _expected = [];
 
     /// <summary>Called when an orphan comes or goes, but not at the member's end.</summary>
     public Action? Changed { get; set; }
@@ -20,7 +21,18 @@ internal sealed class OrphanTable(UserLocks users, OrphanRules rules)
     /// <summary>The orphans that the member had when it ended; none before that.</summary>
     public OrphanGrant[] AtEnd { get; private set; } = [];
 
-    public OrphanGrant[] ToGrants() => [.. All.Select(orphan => orphan.Grant)];
+    /// <summary>What the next member is to restore, including the orphans that are still expected.</summary>
+    public OrphanGrant[] ToGrants() =>
+    [
+        .. All.Select(orphan => orphan.Grant),
+        .. _expected.SelectMany(user => user.Locks.Where(left => rules.OutlivesUser(left.IsHeld, left.IsPersistent))
+            .Select(left => new OrphanGrant(left.Resource, left.Held!.Value.Mode, left.Held!.Value.Token, user.Process))),
+    ];
+
+    /// <summary>These locks are abandoned in several steps. A handover or the member's end in between must find all.</summary>
+    public void Expect(IEnumerable<HostedLock> left, int formerProcess) => _expected.Add((left, formerProcess));
+
+    public void StopExpecting(IEnumerable<HostedLock> left) => _expected.RemoveAll(user => ReferenceEquals(user.Locks, left));
 
     public bool OutlivesUser(HostedLock held) => !users.IsEnded && rules.OutlivesUser(held.IsHeld, held.IsPersistent);
 

@@ -14,6 +14,37 @@ public sealed class BigHolderTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _lockds.DisposeAsync();
 
     [Fact]
+    public async Task Its_persistent_locks_become_orphans_in_slices_and_a_handover_in_between_would_find_all()
+    {
+        const int Count = Slices * LockSpaceHost.SliceSize;
+        Lockd lockd = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        LockdClient holder = await _lockds.ConnectAsync(0, "s");
+        foreach (int[] some in Enumerable.Range(0, Count).Chunk(LockSpaceHost.SliceSize))
+        {
+            await Task.WhenAll(
+                some.Select(each => holder.LockAsync($"r{each}", LockMode.EX, new() { Flags = LockFlags.Persistent }).AsTask()));
+        }
+
+        LockSpaceHost host = lockd.Hosts.Single();
+        Task closed = Eventually.Ends(holder.DisposeAsync().AsTask(), "the goodbye");
+        HashSet<int> seen = [0];
+        for (; !closed.IsCompleted; Thread.Sleep(1))
+        {
+            lock (host.Gate)
+            {
+                if (seen.Add(host.Users.Orphans.All.Count()))
+                {
+                    Assert.Equal(Count, host.Users.Orphans.ToGrants().Length);
+                }
+            }
+        }
+
+        await closed;
+        Assert.Contains(seen, orphans => orphans is > 0 and < Count);
+        Assert.All(seen, orphans => Assert.Equal(0, orphans % LockSpaceHost.SliceSize));
+    }
+
+    [Fact]
     public async Task Its_locks_outlast_a_join_and_the_gate_opens_during_their_release()
     {
         Lockd first = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });

@@ -80,6 +80,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     public int ReleaseAll()
     {
         int orphans = 0;
+        int next = 0;
         SessionLock[] persistent = [.. _locks.Select(each => each.Value).Where(each => each.IsPersistent).Reverse()];
         lock (Space.Gate)
         {
@@ -87,11 +88,15 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             Record?.End();
             space.Lost.Remove(_lost!);
             GiveUpRequests();
-            Array.ForEach(persistent, Release); // With the end of the record, so that a handover finds them as orphans.
+            if (!_isInDoubt)
+            {
+                Space.Users.Orphans.Expect(persistent, Process.Id); // In one step with the end of the record.
+            }
+
             ReleaseSlice();
         }
 
-        while (!_locks.IsEmpty)
+        while (next < persistent.Length || !_locks.IsEmpty)
         {
             GateQueue.LetOthersIn();
             lock (Space.Gate)
@@ -102,7 +107,21 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
 
         return orphans;
 
-        void ReleaseSlice() => Array.ForEach([.. _locks.Take(LockSpaceHost.SliceSize).Select(each => each.Value)], Release);
+        // The persistent locks go first, so that a process which gets one of the others can adopt them.
+        void ReleaseSlice()
+        {
+            int room = LockSpaceHost.SliceSize;
+            for (; room > 0 && next < persistent.Length; room--)
+            {
+                Release(persistent[next++]);
+            }
+
+            if (next == persistent.Length)
+            {
+                Space.Users.Orphans.StopExpecting(persistent);
+                Array.ForEach([.. _locks.Take(room).Select(each => each.Value)], Release);
+            }
+        }
 
         void Release(SessionLock held)
         {
