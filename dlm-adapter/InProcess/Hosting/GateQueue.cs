@@ -57,6 +57,39 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
         return result.Task;
     }
 
+    /// <summary>Runs a walk under the gate: its first slice at once, and each further one behind what is queued.</summary>
+    public Task WalkAsync(IEnumerator<int> walk)
+    {
+        TaskCompletionSource result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (gate)
+        {
+            RunSlice();
+        }
+
+        return result.Task;
+
+        void RunSlice()
+        {
+            try
+            {
+                for (int visited = 0; visited < LockSpaceHost.SliceSize; visited++)
+                {
+                    if (!walk.MoveNext())
+                    {
+                        result.SetResult();
+                        return;
+                    }
+                }
+
+                Post(RunSlice);
+            }
+            catch (Exception e)
+            {
+                result.SetException(e);
+            }
+        }
+    }
+
     /// <summary>Waits without a thread for the end of a long step, if one is under way.</summary>
     public Task WhenFreeAsync()
     {

@@ -12,7 +12,7 @@ internal sealed partial class Session
     private volatile bool _isInDoubt; // changes under the space's gate
     private LostLocks? _lost;
 
-    // The questions of glimpses that came between the recovery and the replay.
+    // The questions of glimpses that came between the recovery and the replay, or during a replay.
     private List<ServerMessage>? _unasked;
 
     /// <summary>It was restored, and its client has not replayed since: the client may or may not use its locks.</summary>
@@ -172,7 +172,7 @@ internal sealed partial class Session
     }
 
     // Under the gate, when the replay is accepted.
-    private void EndDoubt(List<ReplayedLock> account, HolderTicket ticket)
+    private void EndDoubt(HolderTicket ticket)
     {
         if (_ticket is { } inDoubt)
         {
@@ -180,23 +180,25 @@ internal sealed partial class Session
         }
 
         (_isInDoubt, _ticket) = (false, ticket);
-        foreach (ReplayedLock each in account)
-        {
-            if (!_locks.TryGetValue(each.Take.Lock, out SessionLock? known))
-            {
-                continue;
-            }
+    }
 
-            if (each.Held is null && !known.IsAdoption)
-            {
-                // The client never saw this grant, so it is requested again: only the core may grant, under the lease (S2).
-                HandleRelease(new ReleaseLock { Lock = known.Number });
-            }
-            else if (known.Operations != each.Operations)
-            {
-                known.Operations = each.Operations - (each.Convert is null ? 0u : 1u);
-                known.OwesDemotion = each.Convert is not null && known.Held is { Demoted: true };
-            }
+    // Under the gate, before that. It may be repeated, and what it changes is right even if the replay is refused.
+    private void ResolveDoubt(ReplayedLock each)
+    {
+        if (!_locks.TryGetValue(each.Take.Lock, out SessionLock? known))
+        {
+            return;
+        }
+
+        if (each.Held is null && !known.IsAdoption)
+        {
+            // The client never saw this grant, so it is requested again: only the core may grant, under the lease (S2).
+            HandleRelease(new ReleaseLock { Lock = known.Number });
+        }
+        else if (known.Operations != each.Operations)
+        {
+            known.Operations = each.Operations - (each.Convert is null ? 0u : 1u);
+            known.OwesDemotion = each.Convert is not null && known.Held is { Demoted: true };
         }
     }
 }

@@ -53,7 +53,7 @@ internal sealed partial class Session
 
     public void Send(ServerMessage message)
     {
-        if (_link is { } link)
+        if (_link is { } link && (_unrepeated is null || !AwaitsRepeat(message)))
         {
             link.TrySend(message);
         }

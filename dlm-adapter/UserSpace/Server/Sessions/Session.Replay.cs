@@ -1,4 +1,5 @@
 using Cluster.Locks.Hosting;
+using Cluster.Locks.Mastering;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership;
 
@@ -15,10 +16,18 @@ internal sealed partial class Session
     // Until the first recovery, if locks were restored.
     private Task? _mastered;
 
+    // The locks whose lost messages are yet to be repeated. For them the link still counts as broken. Under the gate.
+    private HashSet<ulong>? _unrepeated;
+
     /// <summary>Takes a replay and attaches its link. Null, or why not.</summary>
     /// <exception cref="InvalidDataException">The replay breaks the protocol.</exception>
     public async Task<Refused?> ReplayAsync(IClientLink link, List<ReplayedLock> account)
     {
+        if (account.Count + Locks > LockSpaceHost.SliceSize)
+        {
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // The loop must not wait for this.
+        }
+
         ReplayedLock[] restored = _wasAttached ? [] : [.. account.Where(each => each.Held is not null)];
         HolderTicket? ticket = null;
         if (restored.Length > 0 && Replay!.RefusalOf(Former!.Member, _topPlace, restored) is { } reason)
@@ -36,35 +45,24 @@ internal sealed partial class Session
             }
         }
 
-        List<TakeLock> requests;
-        lock (Space.Gate) // The first recovery must find all of the locks and their conversions, or none.
+        // No message of the client is read meanwhile, so the session gets no new lock, and these need no gate.
+        bool isSameSession = _wasAttached;
+        HashSet<ulong> listed = [.. account.Select(each => each.Take.Lock)];
+        SessionLock[] unlisted = [.. _locks.Where(each => !listed.Contains(each.Key)).Select(each => each.Value)];
+        ReplayedLock? unknown = account.Find(each => each.Held is not null && !_locks.ContainsKey(each.Take.Lock));
+        string? refusal = isSameSession && unknown is not null ? $"this session holds no lock {unknown.Take.Lock}" : null;
+        List<TakeLock> requests = [];
+        Refused? refused = null;
+        IEnumerable<int> walk = refusal is null
+            ? UntilEnded(unlisted, ReleaseUnlisted).Concat(_isInDoubt ? UntilEnded(account, ResolveDoubt) : []).Concat(Answer())
+            : Answer();
+
+        // The first recovery must find all restored locks and their conversions, or none, so that walk never pauses.
+        using IEnumerator<int> steps = walk.Where(_ => restored.Length == 0).GetEnumerator();
+        await Space.GateQueue.WalkAsync(steps).ConfigureAwait(false);
+        if (refused is not null)
         {
-            (_ticket, _wasUsed) = (_isInDoubt ? _ticket : ticket ?? _ticket, true);
-            string? refusal = _isEnded ? null : _wasAttached ? ReleaseUnlisted(account) : Restore(restored);
-            if (refusal is not null || _isEnded)
-            {
-                if (_isInDoubt)
-                {
-                    Holders.Return(ticket!);
-                }
-
-                return _isHandedOver ? new Refused { Reason = SessionReplay.Restarts } : Final(refusal ?? EndReason!);
-            }
-
-            if (_isInDoubt)
-            {
-                EndDoubt(account, ticket!);
-            }
-
-            bool isSameSession = _wasAttached;
-            Record?.NoteReplay(this);
-            Attach(link);
-            Send(new ServerMessage { Replayed = new Replayed() });
-            Send(new ServerMessage { Draining = new Draining { IsOn = _isAsked } });
-            requests = [.. account.Select(each => each.Take).Where(take => !_locks.ContainsKey(take.Lock))];
-            CatchUp(account, isSameSession);
-            _unasked?.ForEach(Send);
-            _unasked = null;
+            return refused;
         }
 
         Links!.NoteResumed();
@@ -74,25 +72,54 @@ internal sealed partial class Session
         }
 
         return null;
+
+        IEnumerable<int> Answer()
+        {
+            (_ticket, _wasUsed) = (_isInDoubt ? _ticket : ticket ?? _ticket, true);
+            refused = Admit(link, ticket, _isEnded ? null : refusal ?? Restore(restored));
+            if (refused is null)
+            {
+                foreach (int step in CatchUp(account, listed, requests, isSameSession))
+                {
+                    yield return step;
+                }
+            }
+        }
     }
 
-    // As the two below: under the gate. Releases what the client has released in messages that were lost.
-    private string? ReleaseUnlisted(List<ReplayedLock> account)
+    private IEnumerable<int> UntilEnded<T>(IEnumerable<T> entries, Action<T> visit) =>
+        WorkSlice.Each(entries.TakeWhile(_ => !_isEnded), visit);
+
+    // As the four below: under the gate.
+    private Refused? Admit(IClientLink link, HolderTicket? ticket, string? refusal)
     {
-        if (account.Find(each => each.Held is not null && !_locks.ContainsKey(each.Take.Lock)) is { } unknown)
+        if (refusal is not null || _isEnded)
         {
-            return $"this session holds no lock {unknown.Take.Lock}";
+            if (_isInDoubt)
+            {
+                Holders.Return(ticket!);
+            }
+
+            return _isHandedOver ? new Refused { Reason = SessionReplay.Restarts } : Final(refusal ?? EndReason!);
         }
 
-        HashSet<ulong> listed = [.. account.Select(each => each.Take.Lock)];
-        foreach ((ulong number, SessionLock released) in _locks.Where(each => !listed.Contains(each.Key)).ToArray())
+        if (_isInDoubt)
         {
-            // The lost release may have carried a value, or have given up an adoption, which leaves the orphan.
-            LockFlags flags = released is { IsAdoption: true, Operations: 1 } ? LockFlags.Persistent : LockFlags.IvValBlk;
-            HandleRelease(new ReleaseLock { Lock = number, Flags = (uint)flags });
+            EndDoubt(ticket!);
         }
 
+        Record?.NoteReplay(this);
+        Attach(link);
+        Send(new ServerMessage { Replayed = new Replayed() });
+        Send(new ServerMessage { Draining = new Draining { IsOn = _isAsked } });
         return null;
+    }
+
+    // The client's release was lost. It may have carried a value, or have given up an adoption, which leaves the orphan.
+    private void ReleaseUnlisted(SessionLock released)
+    {
+        LockFlags flags = released is { IsAdoption: true, Operations: 1 } ? LockFlags.Persistent : LockFlags.IvValBlk;
+        HandleRelease(new ReleaseLock { Lock = released.Number, Flags = (uint)flags });
     }
 
     private string? Restore(ReplayedLock[] restored)
@@ -114,7 +141,7 @@ internal sealed partial class Session
                 // Nothing of a refused replay stays here: the former member's registration protects all of it.
                 string reason = limits.RefusalOfLock(client, isAdoption: false, isReplay: true)
                     ?? $"lock {take.Lock} is not valid";
-                ReleaseUnlisted([]);
+                Array.ForEach([.. _locks.Select(each => each.Value)], ReleaseUnlisted);
                 return reason;
             }
 
@@ -127,41 +154,71 @@ internal sealed partial class Session
         return null;
     }
 
-    private void CatchUp(List<ReplayedLock> account, bool isSameSession)
+    private IEnumerable<int> CatchUp(
+        List<ReplayedLock> account, HashSet<ulong> unrepeated, List<TakeLock> requests, bool isSameSession)
     {
         // All lost answers first: an operation may cause further answers, and none may be sent twice.
         List<(ReplayedLock Replayed, SessionLock Known)> converting = [];
-        foreach (ReplayedLock each in account)
+        List<ServerMessage> unasked = _unasked ??= [];
+        _unrepeated = unrepeated;
+        foreach (int step in UntilEnded(account, RepeatAnswers))
         {
-            if (_locks.TryGetValue(each.Take.Lock, out SessionLock? known))
-            {
-                RepeatRefusal(each, known);
-                bool awaitsAnswer = each.Held is null || each.Convert is not null;
-                known.SendAgain(withAnswer: awaitsAnswer && known.Operations == each.Operations);
-                if (each.Convert is not null)
-                {
-                    converting.Add((each, known));
-                }
-            }
+            yield return step;
         }
 
-        foreach ((ReplayedLock each, SessionLock known) in converting)
+        _unrepeated = null;
+        _unasked = null;
+        foreach (int step in UntilEnded(converting, each => RepeatConversion(each.Replayed, each.Known, isSameSession)))
         {
-            if (known.Operations != each.Operations)
+            yield return step;
+        }
+
+        unasked.ForEach(Send);
+
+        void RepeatAnswers(ReplayedLock each)
+        {
+            unrepeated.Remove(each.Take.Lock);
+            if (!_locks.TryGetValue(each.Take.Lock, out SessionLock? known))
             {
-                HandleConvert(each.Convert);
+                requests.Add(each.Take);
+                return;
             }
 
-            if (!isSameSession)
+            RepeatRefusal(each, known);
+            bool awaitsAnswer = each.Held is null || each.Convert is not null;
+            known.SendAgain(withAnswer: awaitsAnswer && known.Operations == each.Operations);
+            if (each.Convert is not null)
             {
-                Space.Replay.RestoreConversion(known, new MemberId(Former!.Member));
-            }
-
-            if (each.IsCanceled)
-            {
-                Space.Cancel(known);
+                converting.Add((each, known));
             }
         }
+    }
+
+    private void RepeatConversion(ReplayedLock replayed, SessionLock known, bool isSameSession)
+    {
+        if (known.Operations != replayed.Operations)
+        {
+            HandleConvert(replayed.Convert);
+        }
+
+        if (!isSameSession)
+        {
+            Space.Replay.RestoreConversion(known, new MemberId(Former!.Member));
+        }
+
+        if (replayed.IsCanceled)
+        {
+            Space.Cancel(known);
+        }
+    }
+
+    // Only messages about a lock look at the set, and those are sent under the gate.
+    private bool AwaitsRepeat(ServerMessage message)
+    {
+        ulong? about = message.AskValue is { } asked
+            ? Math.Max(asked.Lock, asked.Obstacle)
+            : message.Granted?.Lock ?? message.Failed?.Lock ?? message.Blocking?.Lock ?? message.LockEnded?.Lock;
+        return about is not null && _unrepeated?.Contains(about.Value) == true;
     }
 
     // A value that is written before its lock has a master is lost, and the value block is not valid afterwards.

@@ -32,7 +32,7 @@ internal sealed partial class Session
     {
         lock (Space.Gate)
         {
-            if (_isEnded || _isHandedOver || _link is null || !Inquiries.Hello.TakesLockEnded
+            if (_isEnded || _isHandedOver || _link is null || _unrepeated is not null || !Inquiries.Hello.TakesLockEnded
                 || LocksFor(order) is not { } ended)
             {
                 return null;
