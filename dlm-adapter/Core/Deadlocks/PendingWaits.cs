@@ -91,17 +91,21 @@ internal sealed class PendingWaits(LockSpaceView view)
         _waitPool.Push(wait);
     }
 
-    /// <summary>The numbers of the locks that wait, in ascending order.</summary>
-    public List<ulong> Numbers()
+    /// <summary>The operations that are not sent or are to be cancelled, in the order of their locks' numbers.</summary>
+    public List<(ulong Number, uint Operation)> FindKept()
     {
-        List<ulong> numbers = [];
+        List<(ulong Number, uint Operation)> kept = [];
         for (PendingWait? wait = _firstWait; wait is not null; wait = wait.Next)
         {
-            numbers.Add(wait.Lock!.Number);
+            LocalLock asking = wait.Lock!;
+            if (asking.IsUnsent || asking.CancelWanted)
+            {
+                kept.Add((asking.Number, asking.Operation));
+            }
         }
 
-        numbers.Sort();
-        return numbers;
+        kept.Sort();
+        return kept;
     }
 
     public void Clear()

@@ -52,6 +52,7 @@ internal sealed class ResourceMaster(
         }
 
         _isSifted = false;
+        view.IsMasterBehind = false;
         early.BeginGeneration(isAble: directory.IsKept && !_passDue && !_deferred.Any(each => each.From == view.Self));
     }
 
@@ -99,7 +100,7 @@ internal sealed class ResourceMaster(
     public void ServeOrDefer(MemberId from, LockMessageBody body)
     {
         bool hasLease = view.HoldsLease(view.Now);
-        if (hasLease && (view.IsServing || early.Serves(from, body)))
+        if (hasLease && !view.IsMasterBehind && (view.IsServing || early.Serves(from, body)))
         {
             Serve(from, body);
         }
@@ -126,6 +127,16 @@ internal sealed class ResourceMaster(
         }
     }
 
+    /// <summary>Serves the next slice of the deferred operations. Without a lease the next renewal does that.</summary>
+    public void CatchUp()
+    {
+        view.IsMasterBehind = false;
+        if (view.MayServe)
+        {
+            ServeDeferred();
+        }
+    }
+
     public void ServeDeferred()
     {
         if (_passDue)
@@ -137,9 +148,16 @@ internal sealed class ResourceMaster(
             DrainTable();
         }
 
-        while (_deferred.TryDequeue(out (MemberId From, LockMessageBody Body) deferred))
+        for (int served = 0; _deferred.Count > 0 && !view.IsMasterBehind; served++)
         {
-            Serve(deferred.From, deferred.Body);
+            if (!view.Slice.HasRoomAfter(served))
+            {
+                view.IsMasterBehind = true;
+                return;
+            }
+
+            (MemberId from, LockMessageBody body) = _deferred.Dequeue();
+            Serve(from, body);
         }
     }
 

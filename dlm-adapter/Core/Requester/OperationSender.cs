@@ -17,10 +17,33 @@ internal sealed class OperationSender(
     EarlyService early,
     AnswerReceiver answers)
 {
+    // In place of an operation's number; those begin at 1.
+    private const uint Release = 0;
+
+    // Kept operations that await their slice, and newer ones behind them. Null if there are none.
+    private Queue<(ulong Number, uint Operation)>? _due;
     private bool _lettingGo;
 
-    /// <summary>False if the lock's operation is kept for <see cref="SendWhatWasKept"/>.</summary>
-    public bool MaySend(LocalLock local) => view.IsServing || early.TryRoute(local);
+    public bool IsBehind => _due is not null;
+
+    /// <summary>What was due stays kept, and <see cref="SendWhatWasKept"/> finds it again.</summary>
+    public void BeginGeneration() => _due = null;
+
+    /// <summary>False if the lock's new operation is kept for <see cref="SendWhatWasKept"/> or <see cref="CatchUp"/>.</summary>
+    public bool MaySend(LocalLock local) => TryRoute(local) && !(IsBehind && TryQueue(local));
+
+    /// <summary>Puts a new operation behind those that are due, unless it can overtake none in its tree.</summary>
+    public bool TryQueue(LocalLock local)
+    {
+        // With one master for all trees, users may rely on the order across trees too.
+        if (_due is null || (local.Route.Locks == 1 && view.Policy == MasteringPolicy.Directory))
+        {
+            return false;
+        }
+
+        _due.Enqueue((local.Number, local.State == LocalLockState.Releasing ? Release : local.Operation));
+        return true;
+    }
 
     /// <summary>Sends the operation under way to the master, or finds out first who that is.</summary>
     public void Ask(LocalLock asking)
@@ -99,7 +122,7 @@ internal sealed class OperationSender(
 
     public void SendCancel(LocalLock canceled)
     {
-        if (!MaySend(canceled))
+        if (!TryRoute(canceled))
         {
             return; // told when the recovery is over
         }
@@ -132,14 +155,34 @@ internal sealed class OperationSender(
     /// </summary>
     public void SendWhatWasKept()
     {
-        foreach (ulong number in locks.KeptReleases.Reverse().ToArray())
+        _due = new(locks.KeptReleases.Reverse().Select(number => (number, Release)).Concat(waits.FindKept()));
+        CatchUp();
+    }
+
+    /// <summary>Sends the next slice of what is due.</summary>
+    public void CatchUp()
+    {
+        for (int sent = 0; _due is { Count: > 0 }; sent++)
         {
-            if (!locks.TryGetValue(number, out LocalLock? local) || !MaySend(local))
+            if (!view.Slice.HasRoomAfter(sent))
+            {
+                return;
+            }
+
+            // It may have ended meanwhile. A later operation of its lock has a later place.
+            (ulong number, uint operation) = _due.Dequeue();
+            if (!locks.TryGetValue(number, out LocalLock? local)
+                || (operation != Release && operation != local.Operation)
+                || !TryRoute(local))
             {
                 continue;
             }
 
-            if (local.Route.IsPaused && local.SentTo == local.Route.Master)
+            if (operation != Release)
+            {
+                SendKeptOperation(local);
+            }
+            else if (local.Route.IsPaused && local.SentTo == local.Route.Master)
             {
                 local.Route.Waiting.Add(number);
             }
@@ -149,14 +192,7 @@ internal sealed class OperationSender(
             }
         }
 
-        foreach (ulong number in waits.Numbers())
-        {
-            // One before it may have ended it.
-            if (locks.TryGetValue(number, out LocalLock? local) && MaySend(local))
-            {
-                SendKeptOperation(local);
-            }
-        }
+        _due = null;
     }
 
     /// <summary>The peer has acknowledged messages: sends the operations that waited for room on its link.</summary>
@@ -165,7 +201,7 @@ internal sealed class OperationSender(
         _lettingGo = true;
         while ((view.IsServing || early.ServesAll) && channel.TryLetGo(link, out ulong number))
         {
-            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && MaySend(local))
+            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && TryRoute(local))
             {
                 Ask(local);
             }
@@ -223,6 +259,8 @@ internal sealed class OperationSender(
             }
         }
     }
+
+    private bool TryRoute(LocalLock local) => view.IsServing || early.TryRoute(local);
 
     private bool IsAllowed(OwnSummary summary, Route route)
     {

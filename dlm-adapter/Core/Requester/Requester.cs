@@ -246,7 +246,10 @@ internal sealed class Requester(
         released.SentTo = master;
         if (released.Route.IsPaused && master == released.Route.Master)
         {
-            released.Route.Waiting.Add(released.Number);
+            if (!sender.TryQueue(released))
+            {
+                released.Route.Waiting.Add(released.Number);
+            }
         }
         else if (sender.MaySend(released))
         {
