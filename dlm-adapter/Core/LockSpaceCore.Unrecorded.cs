@@ -18,8 +18,6 @@ public sealed partial class LockSpaceCore
     /// <param name="now">Not before the latest input. The shell checks the lease itself at the moment of the grant (S2).</param>
     public bool CanGrantAtOnce(ResourceName resource, MonotonicTime now) =>
         _view.IsServing
-        && !_view.IsMasterBehind
-        && !_sender.IsBehind
         && _view.HoldsLease(now)
         && _routes.Find(resource) is { Locks: 0, IsPaused: false, LookupUnderWay: false } route
         && route.Master == Self

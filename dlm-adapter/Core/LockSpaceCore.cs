@@ -73,7 +73,7 @@ public sealed partial class LockSpaceCore
         var paused = new PausedTrees(_view, locks, _routes, waits, _channel, _sender);
         _mover = new TreeMover(_view, _table, _channel, _directory, _routes, _master, _sender, usage, paused, unsettled);
         _master.Connect(_mover);
-        _search = new DeadlockSearch(_view, _table, locks, waits, _channel, _master, _sender, _mover);
+        _search = new DeadlockSearch(_view, _table, locks, waits, _channel, _master, _mover);
 
         _inherited = new InheritedLocks(_view, locks, waits, _answers, unsettled);
         _view.Abilities.Require(Abilities.Replay, () => _inherited.AwaitsRecovery);
@@ -196,7 +196,6 @@ public sealed partial class LockSpaceCore
         _recovery.BeginGeneration();
         _directory.BeginGeneration();
         _master.BeginGeneration();
-        _sender.BeginGeneration();
         _mover.BeginGeneration();
         _answers.BeginGeneration();
         _search.BeginGeneration();
@@ -229,8 +228,6 @@ public sealed partial class LockSpaceCore
         _view.Disarm();
         Enter(now);
         _view.Slice.HasBacklog = false;
-        _master.CatchUp();
-        _sender.CatchUp();
         _recovery.Tick();
         _master.Tick();
         _search.Tick();

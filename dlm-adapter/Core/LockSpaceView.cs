@@ -91,11 +91,8 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     public bool IsRecovered => State == LockSpaceState.Granting
         || (State == LockSpaceState.Stopped && LastCompleted == Generation && Generation != Generation.Zero);
 
-    /// <summary>The master is between two slices of its deferred operations. It acts as it does without a lease.</summary>
-    public bool IsMasterBehind { get; set; }
-
     /// <summary>A master may serve: its generation is recovered and its node holds the lease at this very moment (S2).</summary>
-    public bool MayServe => IsServing && !IsMasterBehind && HoldsLease(Now);
+    public bool MayServe => IsServing && HoldsLease(Now);
 
     public bool HoldsLease(MonotonicTime now)
     {

@@ -32,15 +32,7 @@ internal sealed class WorkSlice(LockSpaceView view)
     /// <summary>Counts one entry. False, with a tick due at once, if this input has done its share.</summary>
     public bool TryVisit()
     {
-        bool hasRoom = HasRoomAfter(Visited);
-        Visited += hasRoom ? 1 : 0;
-        return hasRoom;
-    }
-
-    /// <summary>The same for kept operations. They have their own count, so that no walk delays a few of them.</summary>
-    public bool HasRoomAfter(int done)
-    {
-        bool isSpent = done >= view.Options.SliceSize;
+        bool isSpent = Visited >= view.Options.SliceSize;
         if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.Unsliced))
         {
             isSpent = false;
@@ -53,6 +45,7 @@ internal sealed class WorkSlice(LockSpaceView view)
             return false;
         }
 
+        Visited++;
         return true;
     }
 

@@ -24,7 +24,6 @@ internal sealed class DeadlockSearch(
     PendingWaits waits,
     ReliableChannel channel,
     ResourceMaster master,
-    OperationSender sender,
     TreeMover mover)
 {
     // From this member to itself. A queue: following an edge must not change what is being walked.
@@ -203,7 +202,6 @@ internal sealed class DeadlockSearch(
         LockBlocker before = confirm.Cycle[confirm.Step == 0 ? ^1 : confirm.Step - 1].Blocker!.Value;
         if (!TryGetWaiter(edge.Waiter, edge.Operation, out LocalLock? waiter)
             || !TryGetBlocker(before, out LocalLock? blocker)
-            || (sender.IsBehind && blocker!.IsUnsent) // Its conversion may clear the way in the next slice.
             || (blocker != waiter && (blocker!.Owner is null || blocker.Owner != waiter!.Owner)))
         {
             return;

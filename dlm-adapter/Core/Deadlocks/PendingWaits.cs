@@ -91,21 +91,17 @@ internal sealed class PendingWaits(LockSpaceView view)
         _waitPool.Push(wait);
     }
 
-    /// <summary>The operations that are not sent or are to be cancelled, in the order of their locks' numbers.</summary>
-    public List<(ulong Number, uint Operation)> FindKept()
+    /// <summary>The numbers of the locks that wait, in ascending order.</summary>
+    public List<ulong> Numbers()
     {
-        List<(ulong Number, uint Operation)> kept = [];
+        List<ulong> numbers = [];
         for (PendingWait? wait = _firstWait; wait is not null; wait = wait.Next)
         {
-            LocalLock asking = wait.Lock!;
-            if (asking.IsUnsent || asking.CancelWanted)
-            {
-                kept.Add((asking.Number, asking.Operation));
-            }
+            numbers.Add(wait.Lock!.Number);
         }
 
-        kept.Sort();
-        return kept;
+        numbers.Sort();
+        return numbers;
     }
 
     public void Clear()

@@ -52,7 +52,6 @@ internal sealed class ResourceMaster(
         }
 
         _isSifted = false;
-        view.IsMasterBehind = false;
         early.BeginGeneration(isAble: directory.IsKept && !_passDue && !_deferred.Any(each => each.From == view.Self));
     }
 
@@ -100,7 +99,7 @@ internal sealed class ResourceMaster(
     public void ServeOrDefer(MemberId from, LockMessageBody body)
     {
         bool hasLease = view.HoldsLease(view.Now);
-        if (hasLease && !view.IsMasterBehind && (view.IsServing || early.Serves(from, body)))
+        if (hasLease && (view.IsServing || early.Serves(from, body)))
         {
             Serve(from, body);
         }
@@ -127,16 +126,6 @@ internal sealed class ResourceMaster(
         }
     }
 
-    /// <summary>Serves the next slice of the deferred operations. Without a lease the next renewal does that.</summary>
-    public void CatchUp()
-    {
-        view.IsMasterBehind = false;
-        if (view.MayServe)
-        {
-            ServeDeferred();
-        }
-    }
-
     public void ServeDeferred()
     {
         if (_passDue)
@@ -148,16 +137,9 @@ internal sealed class ResourceMaster(
             DrainTable();
         }
 
-        for (int served = 0; _deferred.Count > 0 && !view.IsMasterBehind; served++)
+        while (_deferred.TryDequeue(out (MemberId From, LockMessageBody Body) deferred))
         {
-            if (!view.Slice.HasRoomAfter(served))
-            {
-                view.IsMasterBehind = true;
-                return;
-            }
-
-            (MemberId from, LockMessageBody body) = _deferred.Dequeue();
-            Serve(from, body);
+            Serve(deferred.From, deferred.Body);
         }
     }
 

@@ -17,33 +17,10 @@ internal sealed class OperationSender(
     EarlyService early,
     AnswerReceiver answers)
 {
-    // In place of an operation's number; those begin at 1.
-    private const uint Release = 0;
-
-    // Kept operations that await their slice, and newer ones behind them. Null if there are none.
-    private Queue<(ulong Number, uint Operation)>? _due;
     private bool _lettingGo;
 
-    public bool IsBehind => _due is not null;
-
-    /// <summary>What was due stays kept, and <see cref="SendWhatWasKept"/> finds it again.</summary>
-    public void BeginGeneration() => _due = null;
-
-    /// <summary>False if the lock's new operation is kept for <see cref="SendWhatWasKept"/> or <see cref="CatchUp"/>.</summary>
-    public bool MaySend(LocalLock local) => TryRoute(local) && !(IsBehind && TryQueue(local));
-
-    /// <summary>Puts a new operation behind those that are due, unless it can overtake none in its tree.</summary>
-    public bool TryQueue(LocalLock local)
-    {
-        // With one master for all trees, users may rely on the order across trees too.
-        if (_due is null || (local.Route.Locks == 1 && view.Policy == MasteringPolicy.Directory))
-        {
-            return false;
-        }
-
-        _due.Enqueue((local.Number, local.State == LocalLockState.Releasing ? Release : local.Operation));
-        return true;
-    }
+    /// <summary>False if the lock's operation is kept for <see cref="SendWhatWasKept"/>.</summary>
+    public bool MaySend(LocalLock local) => view.IsServing || early.TryRoute(local);
 
     /// <summary>Sends the operation under way to the master, or finds out first who that is.</summary>
     public void Ask(LocalLock asking)
@@ -122,7 +99,7 @@ internal sealed class OperationSender(
 
     public void SendCancel(LocalLock canceled)
     {
-        if (!TryRoute(canceled))
+        if (!MaySend(canceled))
         {
             return; // told when the recovery is over
         }
@@ -155,34 +132,14 @@ internal sealed class OperationSender(
     /// </summary>
     public void SendWhatWasKept()
     {
-        _due = new(locks.KeptReleases.Reverse().Select(number => (number, Release)).Concat(waits.FindKept()));
-        CatchUp();
-    }
-
-    /// <summary>Sends the next slice of what is due.</summary>
-    public void CatchUp()
-    {
-        for (int sent = 0; _due is { Count: > 0 }; sent++)
+        foreach (ulong number in locks.KeptReleases.Reverse().ToArray())
         {
-            if (!view.Slice.HasRoomAfter(sent))
-            {
-                return;
-            }
-
-            // It may have ended meanwhile. A later operation of its lock has a later place.
-            (ulong number, uint operation) = _due.Dequeue();
-            if (!locks.TryGetValue(number, out LocalLock? local)
-                || (operation != Release && operation != local.Operation)
-                || !TryRoute(local))
+            if (!locks.TryGetValue(number, out LocalLock? local) || !MaySend(local))
             {
                 continue;
             }
 
-            if (operation != Release)
-            {
-                SendKeptOperation(local);
-            }
-            else if (local.Route.IsPaused && local.SentTo == local.Route.Master)
+            if (local.Route.IsPaused && local.SentTo == local.Route.Master)
             {
                 local.Route.Waiting.Add(number);
             }
@@ -192,7 +149,14 @@ internal sealed class OperationSender(
             }
         }
 
-        _due = null;
+        foreach (ulong number in waits.Numbers())
+        {
+            // One before it may have ended it.
+            if (locks.TryGetValue(number, out LocalLock? local) && MaySend(local))
+            {
+                SendKeptOperation(local);
+            }
+        }
     }
 
     /// <summary>The peer has acknowledged messages: sends the operations that waited for room on its link.</summary>
@@ -201,7 +165,7 @@ internal sealed class OperationSender(
         _lettingGo = true;
         while ((view.IsServing || early.ServesAll) && channel.TryLetGo(link, out ulong number))
         {
-            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && TryRoute(local))
+            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && MaySend(local))
             {
                 Ask(local);
             }
@@ -259,8 +223,6 @@ internal sealed class OperationSender(
             }
         }
     }
-
-    private bool TryRoute(LocalLock local) => view.IsServing || early.TryRoute(local);
 
     private bool IsAllowed(OwnSummary summary, Route route)
     {

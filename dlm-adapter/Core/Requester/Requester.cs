@@ -246,10 +246,7 @@ internal sealed class Requester(
         released.SentTo = master;
         if (released.Route.IsPaused && master == released.Route.Master)
         {
-            if (!sender.TryQueue(released))
-            {
-                released.Route.Waiting.Add(released.Number);
-            }
+            released.Route.Waiting.Add(released.Number);
         }
         else if (sender.MaySend(released))
         {
