@@ -8,7 +8,7 @@ namespace Cluster.Api.Cli.Supervision;
 /// lets new ones in. This covers a mount with an empty one while its users end. It never detaches the mount itself: nothing would
 /// tell when a network file system is released, and the agent would call one stopped that stays busy.
 /// </summary>
-internal sealed class BusyMount(string directory, bool isBind, ResourcePrograms programs) : IFootprint
+internal sealed class BusyMount(string directory, bool isBind, MountCover cover, ResourcePrograms programs) : IFootprint
 {
     private const int MaxPolls = 20;
 
@@ -17,16 +17,16 @@ internal sealed class BusyMount(string directory, bool isBind, ResourcePrograms 
     public string Identity => directory;
 
     /// <summary>Null if nothing is mounted, or if the agent may not end the users either.</summary>
-    public static BusyMount? Of(IReadOnlyDictionary<string, string> parameters, ResourcePrograms programs) =>
+    public static BusyMount? Of(IReadOnlyDictionary<string, string> parameters, MountCover cover, ResourcePrograms programs) =>
         MountFootprint.MayForce(parameters)
         && MountFootprint.DirectoryOf(parameters) is { Length: > 1 } folder
-        && ReadMounts().Any(mount => mount.Point == folder)
-            ? new BusyMount(folder, MountFootprint.IsBind(parameters), programs)
+        && MountEntry.ReadOwn().Any(mount => mount.Point == folder)
+            ? new BusyMount(folder, MountFootprint.IsBind(parameters), cover, programs)
             : null;
 
     public Leftover? Find(int signal)
     {
-        MountEntry[] table = ReadMounts();
+        MountEntry[] table = MountEntry.ReadOwn();
         if (Array.FindLast(table, mount => mount.Point == directory) is not { } main)
         {
             return null;
@@ -49,8 +49,6 @@ internal sealed class BusyMount(string directory, bool isBind, ResourcePrograms 
         return TryUnmount(next) ? new Leftover($"unmounted {next.Point}", IsEnding: true) : Vacate(next, isWhole, signal);
     }
 
-    private static MountEntry[] ReadMounts() => MountEntry.Parse(BestEffort.ReadText("/proc/self/mountinfo"));
-
     private static bool TryUnmount(MountEntry mount) => Libc.umount2(mount.Point, Libc.UMOUNT_NOFOLLOW) == 0;
 
     private static List<LocalProcess> UsersOf(MountEntry mount, MountedDevice? disk) => LocalProcess.All()
@@ -68,14 +66,13 @@ internal sealed class BusyMount(string directory, bool isBind, ResourcePrograms 
         }
 
         // The cover must not spread to mounts that stay.
-        if ((!isWhole && Libc.mount(null, mount.Point, null, Libc.MS_PRIVATE, null) != 0)
-            || Libc.mount("stopping", mount.Point, "tmpfs", Libc.MS_RDONLY, "mode=755") != 0)
+        if ((!isWhole && Libc.mount(null, mount.Point, null, Libc.MS_PRIVATE, null) != 0) || !cover.TryPlace(mount.Point))
         {
             return new Leftover($"{mount.Point} is busy, and can't be closed to new users");
         }
 
-        int cover = Libc.open(mount.Point, Libc.O_PATH | Libc.O_CLOEXEC);
-        using var handle = new SafeFileHandle(cover, ownsHandle: true);
+        // While this is open, the kernel spends no time on freeing the cover between its removal and the unmount.
+        using var handle = new SafeFileHandle(Libc.open(mount.Point, Libc.O_PATH | Libc.O_CLOEXEC), ownsHandle: true);
         List<LocalProcess> users;
         try
         {
@@ -88,8 +85,8 @@ internal sealed class BusyMount(string directory, bool isBind, ResourcePrograms 
         }
         finally
         {
-            // By its descriptor, so that this can't hit the file system if someone else has removed the cover.
-            _ = Libc.umount2($"/proc/self/fd/{cover}", Libc.MNT_DETACH);
+            // Its copies go with it. Nothing slow may come between this and the unmount.
+            Array.ForEach(Array.FindAll(cover.FindAll(), each => each.Point == mount.Point), MountCover.Remove);
         }
 
         bool isUnmounted = TryUnmount(mount);

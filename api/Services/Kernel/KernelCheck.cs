@@ -66,7 +66,8 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
 
         string? Unmount()
         {
-            if (order.Resource.Parameters is not { } parameters || BusyMount.Of(parameters, programs) is not { } mount)
+            if (order.Resource.Parameters is not { } parameters
+                || BusyMount.Of(parameters, new MountCover(order.Service), programs) is not { } mount)
             {
                 return "there is nothing that may be unmounted";
             }
@@ -75,6 +76,15 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
             _ = Await(order, mount, s_unmountTime, removes: true);
             return mount.Find(0)?.Text;
         }
+    }
+
+    /// <summary>Removes the covers that an interrupted <see cref="UnmountAsync"/> has left. Null, or why one remains.</summary>
+    public async Task<string?> UncoverAsync(ResourceOrder order)
+    {
+        var cover = new MountCover(order.Service);
+        return IsMount(order.Resource) && cover.FindAll().Length > 0
+            ? await RunAsync(order, s_moment, cover.RemoveAll).ConfigureAwait(false)
+            : null;
     }
 
     private Task<string?> RunAsync(ResourceOrder order, TimeSpan time, bool removes) =>

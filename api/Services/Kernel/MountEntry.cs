@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -23,6 +24,8 @@ internal sealed record MountEntry(
                words[dash + 1],
                Unescape(words[dash + 2])),
     ];
+
+    public static MountEntry[] ReadOwn() => Parse(BestEffort.ReadText("/proc/self/mountinfo"));
 
     public bool IsWithin(string folder) => $"{Point}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 

@@ -65,6 +65,15 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                 return new(ResourceOutcome.TimedOut, Unkillable);
             }
 
+            // A stop may go on under a cover, because the agent unmounts until nothing is left on the folder.
+            if (await _kernel.UncoverAsync(order).ConfigureAwait(false) is { } covered && !isStop)
+            {
+                return new(ResourceOutcome.Failed, Words.Safe(covered), WasCalled: false)
+                {
+                    Leftover = order.Action == ResourceAction.Probe ? Words.Safe(covered) : null,
+                };
+            }
+
             string[] command = programs.CommandOf(order);
             if (!File.Exists(command[0]))
             {

@@ -1,3 +1,4 @@
+using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Planning.Supervision;
 using static Cluster.Api.Cli.Tests.Enclosure;
 
@@ -58,6 +59,42 @@ public sealed class BusyMountTests
         await FailToStopAsync(Mount());
 
         Shell("test -e data/lost+found");
+    });
+
+    [Fact]
+    public Task A_cover_that_a_dead_supervisor_has_left_is_not_taken_for_the_disk() => RunAsync(async () =>
+    {
+        var cover = new MountCover(Mount().Service);
+        Shell("disk; mount --bind data volume; mkdir other");
+        Assert.True(new MountCover("other").TryPlace("/run/other"));
+        ResourceAction[] actions = [ResourceAction.Probe, ResourceAction.Start, ResourceAction.Check];
+        foreach (ResourceAction action in actions)
+        {
+            Assert.True(cover.TryPlace("/run/data"));
+            await ExpectAsync(Mount() with { Action = action }, ResourceOutcome.Success);
+            Shell("test -e data/lost+found; test -e volume/lost+found");
+        }
+
+        Assert.True(cover.TryPlace("/run/data"));
+        Assert.Null(await StopAsync(Mount()));
+
+        Assert.True(cover.TryPlace("/run/data"));
+        Assert.Null(await ProbeAsync(Mount()));
+        Shell("not mountpoint data; not mountpoint volume; mountpoint other");
+    });
+
+    [Fact]
+    public Task A_cover_that_cannot_be_removed_fails_the_start_but_not_the_stop() => RunAsync(async () =>
+    {
+        Shell("disk");
+        Assert.True(new MountCover(Mount().Service).TryPlace("/run/data"));
+        Shell("mount -t tmpfs above data; touch data/kept");
+
+        await ExpectAsync(Mount() with { Action = ResourceAction.Start }, ResourceOutcome.Failed);
+        Assert.NotNull((await ExpectAsync(Mount(), ResourceOutcome.Failed)).Leftover);
+        Shell("test -e data/kept");
+
+        Assert.Null(await StopAsync(Mount()));
     });
 
     private static ResourceOrder Mount(params string[] more) =>

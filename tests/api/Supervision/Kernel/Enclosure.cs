@@ -75,7 +75,7 @@ internal static class Enclosure
     public static Task FailToStopAsync(ResourceOrder order) =>
         ExpectAsync(order with { Action = ResourceAction.Stop }, ResourceOutcome.TimedOut);
 
-    private static async Task<ResourceResult> ExpectAsync(ResourceOrder order, ResourceOutcome outcome)
+    public static async Task<ResourceResult> ExpectAsync(ResourceOrder order, ResourceOutcome outcome)
     {
         await using StreamWriter log = File.AppendText("/run/log");
         ResourceResult result = await new ResourceRunner(Local, "/run", TextWriter.Synchronized(log)).RunAsync(order);
