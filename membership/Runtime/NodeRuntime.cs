@@ -104,10 +104,11 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _timings = new TimingStore(options.DataDirectory, stored => Inbox.Post(new TimingStoredCall(stored)), _logger);
             _ports = new PortProber(options.Names, probe => Inbox.Post(new CutProbePassedCall(probe)), _logger);
             _kubelets = new KubeletProber((probe, isRefusal) => Inbox.Post(new KubeletAnsweredCall(probe, isRefusal)), _logger);
-            _effects = new EffectCarrier(
-                _logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _ports, _kubelets, _timings, _logger);
-            StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
             _memberships = new MembershipFile(options.DataDirectory, NodeFactory.BootIdOf(options), _logger);
+            _effects = new EffectCarrier(
+                _logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _ports, _kubelets, _timings,
+                point => _watches.Own(_memberships.StoreAsync(point)), _logger);
+            StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
             Incarnation resumes = _memberships.TakeOver(keepsEnded: options.HandsOver);
             ClusterNode node = NodeFactory.Make(
                 options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox,

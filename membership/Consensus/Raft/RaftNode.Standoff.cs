@@ -29,7 +29,7 @@ two leaders (S1, election safety, S2); A goes alone, B was stopped:
 7. The entry with which A begins replaces C, or follows it if C stays in its log uncommitted: it is decided by A alone in any case, and A is in every half of C.
 
 The owner may establish 2 and 3 in other ways, which docs/internals/membership.md argues: A is also in step after its own join or
-a restart in place, and a B in maintenance closes its own way alone, so that it need not be stopped.
+a restart point, and a B in maintenance closes its own way alone, so that it need not be stopped.
 */
 public sealed partial class RaftNode
 {

@@ -41,6 +41,7 @@ public sealed partial class ClusterNode
         Drain(now);
         _reads.Finish(State.AppliedIndex, Effects.Reads);
         NoticePeers();
+        StorePoint(now);
         if (_standoff.KeepsSilent(now))
         {
             Effects.Messages.Clear();

@@ -5,7 +5,12 @@ namespace Cluster.Membership;
 /// <content>A restart of the daemon that keeps the incarnation (docs/decisions/0013-a-restart-is-a-pause.md).</content>
 public sealed partial class ClusterNode
 {
+    // A point outlasts the replacement of a hung daemon, but is void in a data folder that is restored later.
+    private static readonly TimeSpan s_pointLife = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_pointRenewal = TimeSpan.FromSeconds(10);
+
     private (LogIndex Commit, MonotonicTime At)? _continuation;
+    private (LogIndex LastIndex, MonotonicTime At)? _pointStored;
 
     /// <summary>Whether the log has yet to decide on <see cref="MembershipOptions.Resumes"/>. Joins must wait then.</summary>
     public bool IsResuming => _resumer.Pending != Incarnation.None;
@@ -37,8 +42,26 @@ public sealed partial class ClusterNode
     /// <summary>What the next daemon needs if the other of two nodes fails meanwhile. No input may follow this call.</summary>
     public RestartPoint? RestartPointAt(MonotonicTime now) =>
         _isMember && Own is { IsRestarting: true } own && _standoff.HoldsAllCommits(Incarnation)
-            ? new RestartPoint(Log.Status.Term, Log.Status.LastIndex, State.AppliedIndex, now + own.RestartGrace)
+            ? PointUntil(now + own.RestartGrace)
             : null;
+
+    private RestartPoint PointUntil(MonotonicTime end) => new(
+        Log.Status.Term, Log.Status.LastIndex, State.AppliedIndex, end,
+        _maintenance.HasLastingRight ? _maintenance.Wait : TimeSpan.Zero);
+
+    /// <summary>Lets the right to continue without a peer in maintenance outlive a crash of this daemon (L7).</summary>
+    private void StorePoint(MonotonicTime now)
+    {
+        if (!_maintenance.HasLastingRight || !_standoff.HoldsAllCommits(LocalIncarnation))
+        {
+            _pointStored = null;
+        }
+        else if (_pointStored is not { } stored || stored.LastIndex != Log.Status.LastIndex || now > stored.At + s_pointRenewal)
+        {
+            _pointStored = (Log.Status.LastIndex, now);
+            Effects.PointToStore = PointUntil(now + s_pointLife);
+        }
+    }
 
     private void TakeRestartPoint(MonotonicTime now)
     {
@@ -51,6 +74,7 @@ public sealed partial class ClusterNode
             && (point.Term, point.LastIndex) == (Log.Status.Term, Log.Status.LastIndex) && point.CommitIndex <= point.LastIndex)
         {
             _continuation = (point.CommitIndex, now + _settings.Timing.LeaseBound);
+            _maintenance.Inherited = point;
         }
     }
 

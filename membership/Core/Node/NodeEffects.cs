@@ -95,6 +95,9 @@ public sealed class NodeEffects
     /// </summary>
     public StoredTiming? TimingToStore { get; set; }
 
+    /// <summary>To be left for the next daemon on this boot. It is safe to store it late, or not at all.</summary>
+    public RestartPoint? PointToStore { get; set; }
+
     /// <summary>
     /// True when there is more than writes, messages and snapshots: things that stand in an order to those of other inputs, so that they are to be carried out
     /// before the next input.
@@ -136,5 +139,6 @@ public sealed class NodeEffects
         JoinRefused = null;
         PeersChanged = false;
         TimingToStore = null;
+        PointToStore = null;
     }
 }

@@ -90,4 +90,7 @@ public enum RestartMutations
 
     /// <summary>Leave the target of a failed drill off (breaks L7).</summary>
     LeaveDrilledOff = 1 << 27,
+
+    /// <summary>Store the right to continue alone while the end of the maintenance can still commit (breaks S1).</summary>
+    PointBeforeCommit = 1 << 29,
 }

@@ -33,7 +33,35 @@ internal sealed class PairMaintenance(
 
     /// <summary>Whether this node may continue without its peer, once that has been silent for <see cref="Wait"/>.</summary>
     public bool MayLeaveBehind =>
-        _notice is { IsAnswered: true } && IsNoticeValid && state.FindNode(Peer) is { IsSpared: true };
+        ((_notice is { IsAnswered: true } && IsNoticeValid) || HasInheritedRight) && state.FindNode(Peer) is { IsSpared: true };
+
+    /// <summary>What the former daemon on this boot has left, if it is of the log that this one has found.</summary>
+    public RestartPoint? Inherited { get; set; }
+
+    /// <summary>Whether <see cref="MayLeaveBehind"/> holds for as long as the log on disk keeps its term and its end.</summary>
+    public bool HasLastingRight
+    {
+        get
+        {
+            // A daemon that has never heard its peer must find no reason to fence it.
+            if (!MayLeaveBehind || state.OpenOperation(Peer, state.FindNode(Peer)!.Incarnation) is not null)
+            {
+                return false;
+            }
+
+            if (Mutants.IsOn(state.RestartMutations, RestartMutations.PointBeforeCommit))
+            {
+                return true;
+            }
+
+            // This node has led the term, so nothing more is committed in it once it has stepped down.
+            ReplicatedLogStatus status = log.Status;
+            return state.AppliedIndex == (status.IsLeader ? status.LastIndex : status.CommitIndex);
+        }
+    }
+
+    private bool HasInheritedRight =>
+        Inherited is { } point && (point.Term, point.CommitIndex, point.Wait) == (log.Status.Term, state.AppliedIndex, Wait);
 
     private NodeId Peer => settings.Values.Quorum.TwoNode ? log.Configuration.PartnerOf(self) : NodeId.None;
 

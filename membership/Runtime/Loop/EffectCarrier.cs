@@ -26,6 +26,7 @@ internal sealed class EffectCarrier(
     PortProber ports,
     KubeletProber kubelets,
     TimingStore timings,
+    Action<RestartPoint> storePoint,
     ILogger logger)
 {
     private static readonly TimeSpan s_waitsPause = TimeSpan.FromSeconds(5);
@@ -92,6 +93,11 @@ internal sealed class EffectCarrier(
         if (effects.TimingToStore is { } timing)
         {
             timings.Store(timing);
+        }
+
+        if (effects.PointToStore is { } point)
+        {
+            storePoint(point);
         }
 
         foreach (ExitQuestion question in effects.ExitQuestions)

@@ -28,6 +28,8 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         ProcessStart = ProcessIdentity.Of(Environment.ProcessId)?.StartTicks ?? 0,
     };
 
+    private RestartPoint? _nextPoint;
+
     /// <summary>The members as last recorded.</summary>
     public IReadOnlyList<KeptMember> Members
     {
@@ -58,7 +60,9 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
                 _kept.Members.AddRange(found.Members);
                 _kept.Services.AddRange(found.Services);
                 Point = found.Point is { } point
-                    ? new(new(point.Term), new(point.LastIndex), new(point.CommitIndex), new(point.ValidUntilNs))
+                    ? new(
+                        new(point.Term), new(point.LastIndex), new(point.CommitIndex), new(point.ValidUntilNs),
+                        TimeSpan.FromTicks(point.WaitTicks))
                     : null;
             }
 
@@ -161,19 +165,14 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
     {
         lock (_gate)
         {
-            if (point is not null && _kept.IsAnnounced)
-            {
-                _kept.Point = new KeptPoint
-                {
-                    Term = point.Term.Value,
-                    LastIndex = point.LastIndex.Value,
-                    CommitIndex = point.CommitIndex.Value,
-                    ValidUntilNs = point.ValidUntil.Nanoseconds,
-                };
-                Save();
-            }
+            RestartPoint? unwritten = Interlocked.Exchange(ref _nextPoint, null);
+            Keep(point is not null && _kept.IsAnnounced ? point : unwritten);
         }
     }
+
+    /// <summary>Never blocks its caller. The point replaces one that still waits for the disk.</summary>
+    public Task StoreAsync(RestartPoint point) =>
+        Interlocked.Exchange(ref _nextPoint, point) is null ? Task.Run(KeepNext) : Task.CompletedTask;
 
     [LoggerMessage(1100, LogLevel.Warning, "Can't write {Path}: {Problem}; a restart of clusterd would lose this node's locks")]
     private static partial void LogNotWritten(ILogger logger, string path, string problem);
@@ -183,6 +182,30 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         (found.BootId, found.DataDirectory) == (_kept.BootId, _kept.DataDirectory)
         && ((found.ProcessId, found.ProcessStart) == (_kept.ProcessId, _kept.ProcessStart)
             || new ProcessIdentity(found.ProcessId, found.ProcessStart).HasEnded());
+
+    private void KeepNext()
+    {
+        lock (_gate)
+        {
+            Keep(Interlocked.Exchange(ref _nextPoint, null));
+        }
+    }
+
+    private void Keep(RestartPoint? point)
+    {
+        if (point is not null)
+        {
+            _kept.Point = new KeptPoint
+            {
+                Term = point.Term.Value,
+                LastIndex = point.LastIndex.Value,
+                CommitIndex = point.CommitIndex.Value,
+                ValidUntilNs = point.ValidUntil.Nanoseconds,
+                WaitTicks = point.Wait.Ticks,
+            };
+            Save();
+        }
+    }
 
     private KeptMember? Find(MemberId member) => _kept.Members.FirstOrDefault(kept => kept.Member == member.Value);
 

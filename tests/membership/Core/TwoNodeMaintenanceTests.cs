@@ -106,6 +106,50 @@ public sealed class TwoNodeMaintenanceTests
         }
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(4, 1)]
+    [InlineData(4, 2)]
+    public void The_worker_continues_although_its_daemon_crashes_in_the_wait(int silence, int crashes)
+    {
+        FencingRig rig = Maintain(2);
+        rig.Disturb(rig[2], silence, cuts: true);
+        for (int crash = 0; crash < crashes; crash++)
+        {
+            rig[1].Crash(rig.Cluster.Now);
+            rig.Disturb(rig[2], 5, cuts: true);
+            Assert.False(IsAlone(rig, 1));
+        }
+
+        rig.Disturb(rig[2], 15, cuts: true);
+
+        Assert.True(rig[1].Node.LeaseDeadline > rig.Cluster.Now);
+        Assert.Null(rig[2].Point);
+        Assert.Empty(rig.Orders);
+    }
+
+    [Tier(Tier.Shipped)]
+    [Sample]
+    [Theory]
+    [InlineData(RestartMutations.None)]
+    [InlineData(RestartMutations.PointBeforeCommit)]
+    public void No_stored_right_outlives_the_maintenance_wherever_the_worker_crashes(RestartMutations mutant)
+    {
+        HashSet<(bool IsAlone, bool IsFenced)> seen = [];
+        for (int steps = 0; steps <= 16; steps += steps < 4 ? 1 : 4)
+        {
+            FencingRig rig = Maintain(2, mutant);
+            Configure(rig, 2, isMaintained: false);
+            rig.Run(0.01 * steps);
+            rig[1].Crash(rig.Cluster.Now);
+            rig.Disturb(rig[2], 15, cuts: true);
+            seen.Add((IsAlone(rig, 1), rig.Orders.Exists(each => each.By == rig[2])));
+        }
+
+        Assert.Contains((true, false), seen);
+        Assert.Equal(mutant == RestartMutations.None, !seen.Contains((true, true)));
+    }
+
     private static bool IsAlone(FencingRig rig, int node) => rig[node].Node.State.Voters.SequenceEqual([rig[node].Id]);
 
     private static void Configure(FencingRig rig, int node, bool isMaintained) =>

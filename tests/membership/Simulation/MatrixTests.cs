@@ -33,6 +33,7 @@ public sealed class MatrixTests
     public void Mechanisms_that_are_right_alone_are_right_together(string cell) => AssertClean("--cells", cell);
 
     [Theory]
+    [InlineData("two/silent-maintenance/daemon-death/bystander-of-leader/middle/passing", "9")]
     [InlineData("two/reboot/daemon-hang/leader/start/passing", "7")]
     [InlineData("three/drill/power-loss/bystander-of-leader/middle/passing", "7")]
     [InlineData("five/drill/one-way-cut/leader/middle/permanent", "23")]

@@ -44,7 +44,7 @@ internal sealed class StallCluster
                 ToleranceMutations = mutations,
             };
             options = configure?.Invoke(options) ?? options;
-            _machines.Add(new Machine(id, new ClusterNode(options, new RaftNode(raft, RecoveredLog.Empty, Now), Now, 0)));
+            _machines.Add(new Machine(options, raft, Now));
         }
 
         Run(20 * timing.ElectionTimeoutMin.TotalSeconds);
@@ -143,6 +143,7 @@ internal sealed class StallCluster
         }
 
         from.Observe?.Invoke(effects);
+        from.Point = effects.PointToStore ?? from.Point;
         from.Write(effects.Writes, Now);
         from.Decided.UnionWith(effects.Outcomes.Select(outcome => outcome.Request));
         StoredTiming? timing = effects.TimingToStore;
@@ -162,13 +163,18 @@ internal sealed class StallCluster
         }
     }
 
-    internal sealed class Machine(NodeId id, ClusterNode node)
+    internal sealed class Machine(MembershipOptions options, RaftOptions raft, MonotonicTime start)
     {
-        private readonly Queue<(ulong Ticket, MonotonicTime At)> _writes = new();
+        private readonly Queue<(LogWrite Write, MonotonicTime At)> _writes = new();
+        private readonly List<LogEntry> _entries = [];
+        private HardState _hardState;
+        private ulong _crashes;
 
-        public NodeId Id => id;
+        public NodeId Id => options.Self;
 
-        public ClusterNode Node => node;
+        public ClusterNode Node { get; private set; } = new(options, new RaftNode(raft, RecoveredLog.Empty, start), start, 0);
+
+        public RestartPoint? Point { get; set; }
 
         public bool IsRunning { get; set; } = true;
 
@@ -188,14 +194,35 @@ internal sealed class StallCluster
         public void HangDisk() => SyncTime = TimeSpan.FromDays(1);
 
         public void Write(List<LogWrite> writes, MonotonicTime now) =>
-            writes.ForEach(write => _writes.Enqueue((write.Ticket, now)));
+            writes.ForEach(write => _writes.Enqueue((write, now)));
 
         public void Sync(MonotonicTime now)
         {
-            while (_writes.TryPeek(out (ulong Ticket, MonotonicTime At) write) && now >= write.At + SyncTime)
+            while (_writes.TryPeek(out (LogWrite Write, MonotonicTime At) next) && now >= next.At + SyncTime)
             {
-                node.Persisted(_writes.Dequeue().Ticket, now);
+                LogWrite write = _writes.Dequeue().Write;
+                _hardState = write.Kind == LogWriteKind.SaveHardState ? write.HardState : _hardState;
+                if (write.Kind == LogWriteKind.Truncate)
+                {
+                    _entries.RemoveAll(entry => entry.Index >= write.From);
+                }
+                else if (write.Kind == LogWriteKind.Append)
+                {
+                    _entries.AddRange(write.Entries.Span);
+                }
+
+                Node.Persisted(write.Ticket, now);
             }
+        }
+
+        /// <summary>The next daemon starts at once, on the same boot and with what was synced.</summary>
+        public void Crash(MonotonicTime now)
+        {
+            ulong nonce = options.Nonce + (1_000_000 * ++_crashes);
+            MembershipOptions next = options with { Nonce = nonce, Resumes = Node.LocalIncarnation, RestartPoint = Point };
+            RaftNode log = new(raft with { Seed = nonce }, new RecoveredLog(_hardState, null, [.. _entries]), now);
+            (Node, Point) = (new ClusterNode(next, log, now, 0), null);
+            _writes.Clear();
         }
     }
 }

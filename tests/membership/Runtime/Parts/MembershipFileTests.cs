@@ -70,6 +70,25 @@ public sealed class MembershipFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stored_point_outlives_one_crash_but_no_boot()
+    {
+        RestartPoint point = new(new(2), new(5), new(4), new(1_000), TimeSpan.FromSeconds(7.25));
+        await Write(s_self).StoreAsync(point);
+        Assert.Equal(point, Taken("boot"));
+        Assert.Null(Taken("boot"));
+
+        await Write(s_self).StoreAsync(point);
+        Assert.Null(Taken("next boot"));
+
+        RestartPoint? Taken(string boot)
+        {
+            MembershipFile file = Open(boot);
+            file.TakeOver();
+            return file.Point;
+        }
+    }
+
+    [Fact]
     public async Task An_eviction_outlives_the_daemon_unless_it_was_called_off()
     {
         var files = new HolderFiles(_folder.Path, "boot");

@@ -22,6 +22,7 @@ internal sealed class Daemon : HostProcess
     private readonly SortedDictionary<uint, int> _words = [];
     private readonly SortedDictionary<uint, MonotonicTime> _wordAt = [];
     private readonly Daemon? _predecessor;
+    private readonly MonotonicTime _startedAt;
     private bool _isResuming;
 
     public Daemon(World world, Machine machine, int life, ulong nonce, RecoveredLog recovered, RandomStream random, Incarnation resumes = default)
@@ -39,6 +40,7 @@ internal sealed class Daemon : HostProcess
         StoredTiming stored = machine.Timing ??= StoredTiming.Configured(world.Plan.Timing);
         MembershipTiming timing = stored.Timing;
         MonotonicTime now = machine.Clock.Now;
+        _startedAt = now;
         RaftNode raft = new(
             new RaftOptions
             {
@@ -230,8 +232,9 @@ internal sealed class Daemon : HostProcess
     private void GoesWithout(NodeId peer)
     {
         MembershipTiming timing = Core.Settings.Timing;
-        TimeSpan silence = _wordAt.TryGetValue(peer.Value, out MonotonicTime at) ? Machine.Clock.Now - at : TimeSpan.Zero;
-        Machine.HasOutwaitedPeer = silence >= timing.Tolerance && silence >= 2 * timing.Lease;
+        TimeSpan silence = Machine.Clock.Now - (_wordAt.TryGetValue(peer.Value, out MonotonicTime at) ? at : _startedAt);
+        Machine.HasOutwaitedPeer = silence >= timing.Tolerance && silence >= 2 * timing.Lease
+            && Machine.Led == (Machine.Boot, Core.Log.Status.Term.Value - 1);
     }
 
     protected override void CarryOut()
@@ -340,6 +343,16 @@ internal sealed class Daemon : HostProcess
         if (effects.TimingToStore is { } timing)
         {
             Store(timing);
+        }
+
+        if (Leads)
+        {
+            Machine.Led = (Machine.Boot, Core.Log.Status.Term.Value);
+        }
+
+        if (effects.PointToStore is { } point && Machine.Disk.HangsUntil <= _world.Now)
+        {
+            _world.After(SimTime.Ms(0.2), () => Machine.RestartPoint = Alive ? point : Machine.RestartPoint);
         }
 
         if (effects.StaysEnded is string stopped)

@@ -212,7 +212,13 @@ internal sealed partial class Machine : Host
     /// <summary>The last daemon, if it has exited for a restart in place. The product has no say in this.</summary>
     public (Daemon Daemon, MonotonicTime GraceEnd)? OrderlyExit { get; set; }
 
-    /// <summary>When it last went on alone, its peer had been silent for the tolerance, and for two leases.</summary>
+    /// <summary>The last term that one of its daemons has led.</summary>
+    public (int Boot, ulong Term) Led { get; set; }
+
+    /// <summary>
+    /// When it last went on alone, it had led the term before on this boot, and the daemon itself had seen its peer silent for
+    /// the tolerance and for two leases.
+    /// </summary>
     public bool HasOutwaitedPeer { get; set; }
 
     public void StartHolder(string group) => _processes.Add(new ToyLockHolder(_world, this, group, ++_processIds, Random.Next()));
