@@ -85,6 +85,9 @@ public enum RestartMutations
     /// <summary>As one of two nodes, give the leave up before the peer is back or fenced (breaks L7).</summary>
     StopWithoutPeer = 1 << 25,
 
+    /// <summary>Go on sending as a deaf one of two nodes that stops, so that the peer never has its turn (breaks L7).</summary>
+    SpeakWhileStopping = 1 << 30,
+
     /// <summary>Wait for ever for a start or stop that no supervisor finishes (breaks L7).</summary>
     KeepAbandonedService = 1 << 26,
 

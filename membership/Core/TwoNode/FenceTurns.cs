@@ -18,7 +18,7 @@ namespace Cluster.Membership;
 /// gives both nodes about the same debt, so they take turns by its amount instead of by time.</para>
 /// <para>6. <em>A drained node</em> that is favoured adds 2 d, so that the node with the work comes first. The peer's turn does
 /// not move, since it may not know of the drain yet. The drained node takes no turn by rule 5. A daemon that waits to leave
-/// does the same.</para>
+/// does the same. If it is deaf, its peer counts only from the stop, so it treats the time before that by rule 3.</para>
 /// <para>7. <em>A daemon that has yet to resume</em> can't tell when its peer began to count. It comes d after the latest turn
 /// that the peer may have.</para>
 /// </remarks>
@@ -38,7 +38,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
     public bool IsResuming { get; set; }
 
-    public bool IsStopping { get; set; }
+    public MonotonicTime? StoppingSince { get; set; }
 
     private TimeSpan Delay => settings.Values.Quorum.TwoNodeDelay;
 
@@ -79,9 +79,16 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
     /// <summary>Rule 6: whether a node lets its peer go first, whichever is favoured.</summary>
     public static bool Yields(NodeRecord node, NodeRecord peer, ClusterState state) =>
-        node.Intent == NodeIntent.Drain
-        && peer is { Intent: NodeIntent.Serve, State: NodeLifeState.Up }
-        && state.OpenOperation(peer.Id, peer.Incarnation) is null;
+        node.Intent == NodeIntent.Drain && IsWorking(peer, state);
+
+    /// <summary>Whether this daemon stops unannounced, beside a peer that is to go on working.</summary>
+    public bool LeavesWorkTo(NodeRecord peer) =>
+        StoppingSince is not null && state.FindNode(options.Self) is { Intent: NodeIntent.Serve } && IsWorking(peer, state);
+
+    /// <summary>For how long this node had missed its peer, and still sent to it, when it began to stop.</summary>
+    public TimeSpan MissedBeforeStop(NodeRecord peer) => StoppingSince is { } since && LeavesWorkTo(peer)
+        ? Max(TimeSpan.Zero, since - silence.Since - settings.Timing.LeaseBound)
+        : TimeSpan.Zero;
 
     public TimeSpan WaitFor(NodeRecord peer)
     {
@@ -91,9 +98,8 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
             isFirst = true;
         }
 
-        TimeSpan stalled = !HasTolerance ? TimeSpan.Zero
-            : silence.Stalled <= Delay / 4 ? silence.Stalled
-            : RoundUp(silence.Stalled);
+        TimeSpan uncounted = silence.Stalled + MissedBeforeStop(peer);
+        TimeSpan stalled = !HasTolerance ? TimeSpan.Zero : uncounted <= Delay / 4 ? uncounted : RoundUp(uncounted);
         if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.BlamePeerForOwnStall))
         {
             stalled = TimeSpan.Zero;
@@ -104,6 +110,9 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
+    private static bool IsWorking(NodeRecord peer, ClusterState state) =>
+        peer is { Intent: NodeIntent.Serve, State: NodeLifeState.Up } && state.OpenOperation(peer.Id, peer.Incarnation) is null;
+
     private bool IsFirst(NodeRecord peer) =>
         state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
 
@@ -111,7 +120,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
     private TimeSpan WaitFor(NodeRecord peer, bool isFirst)
     {
-        bool yields = Yields(peer) || IsStopping;
+        bool yields = Yields(peer) || StoppingSince is not null;
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.DrainedGoesFirst))
         {
             yields = false;

@@ -11,7 +11,8 @@ internal sealed partial class TwoNodeStandoff
     // Covers a fence or the replacement of a hung daemon, and ends before the unit's stop timeout.
     private static readonly TimeSpan s_leaveWait = TimeSpan.FromSeconds(40);
 
-    private MonotonicTime? _stoppingSince;
+    // A stop in the middle of a silence postpones this node's turn.
+    private static readonly TimeSpan s_lateLeaveWait = TimeSpan.FromSeconds(50);
 
     /// <inheritdoc cref="ClusterNode.WaitsToLeave"/>
     public bool WaitsToLeave(bool hasRequests, MonotonicTime now)
@@ -21,13 +22,27 @@ internal sealed partial class TwoNodeStandoff
             return false;
         }
 
-        MonotonicTime since = _stoppingSince ??= now;
-        turns.IsStopping = true;
+        MonotonicTime since = turns.StoppingSince ??= now;
 
         // A hung disk stops commits long before it ends the lease.
-        return state.FindNode(Other()) is { State: not NodeLifeState.Left }
+        return state.FindNode(Other()) is { State: not NodeLifeState.Left } peer
             && (hasRequests || !HasQuorum(now))
-            && now < MonotonicTime.Max(since, holder.Deadline) + s_leaveWait
+            && now < MonotonicTime.Max(since, holder.Deadline) + LeaveWaitFor(peer)
             && now < since + (2 * s_leaveWait);
+    }
+
+    private TimeSpan LeaveWaitFor(NodeRecord peer) =>
+        turns.MissedBeforeStop(peer) > TimeSpan.Zero && LevelsOf(peer.Id).Count > 0 ? s_lateLeaveWait : s_leaveWait;
+
+    /// <summary>As <see cref="YieldsTurn"/>, but it speaks just before its own turn: the peer may be stopping too.</summary>
+    private bool YieldsToStop(MonotonicTime now)
+    {
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.SpeakWhileStopping))
+        {
+            return false;
+        }
+
+        return !_partner.IsNone && _phase == Phase.Watching && Missed(now) is { } peer && turns.LeavesWorkTo(peer)
+            && now + (settings.Timing.LeaseBound / 2) < Patience(peer);
     }
 }

@@ -21,7 +21,8 @@ internal sealed partial class TwoNodeStandoff
     }
 
     /// <summary>Whether this node sends nothing, so that its peer continues without it.</summary>
-    public bool KeepsSilent(MonotonicTime now) => _retreat.IsSilent || YieldsTurn(now) || YieldsToWorker(now);
+    public bool KeepsSilent(MonotonicTime now) =>
+        _retreat.IsSilent || YieldsTurn(now) || YieldsToWorker(now) || YieldsToStop(now);
 
     /// <summary>This has a limit, because two nodes whose states differ may each take the other for the worker.</summary>
     private bool YieldsToWorker(MonotonicTime now) =>

@@ -31,6 +31,42 @@ public sealed class TwoNodeLeaveTests
         Assert.InRange(rig.FirstOrderOf(1) - rig.FirstOrderOf(2), 3, 5);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
+    [Theory]
+    [InlineData(RestartMutations.None)]
+    [InlineData(RestartMutations.SpeakWhileStopping)]
+    public void A_deaf_node_comes_last_whenever_it_stops(RestartMutations mutant)
+    {
+        for (uint favoured = 1; favoured <= 2; favoured++)
+        {
+            for (double deaf = 0; deaf < 6; deaf += 1.75)
+            {
+                var rig = new FencingRig(favoured: favoured, work: mutant);
+                rig.Cluster.IsCut = (_, to) => to == rig[1];
+                rig.Run(deaf);
+                _ = Waits(rig);
+                rig.Run(25);
+
+                bool isLast = rig.Orders.Exists(each => each.By == rig[2] && each.At + 2 < rig.FirstOrderOf(1));
+                Assert.Equal(mutant == RestartMutations.None, isLast);
+            }
+        }
+    }
+
+    [Fact]
+    public void Two_that_stop_meet_again_after_a_short_cut()
+    {
+        var rig = new FencingRig();
+        Assert.All(rig.Cluster.Machines, each => Assert.False(each.Node.WaitsToLeave(rig.Cluster.Now)));
+
+        rig.Disturb(rig[2], 3, cuts: true);
+        rig.Run(15);
+
+        Assert.Empty(rig.Orders);
+        Assert.True(rig[1].Node.LeaseDeadline > rig.Cluster.Now);
+    }
+
     [Fact]
     public void One_of_three_does_not_wait()
     {

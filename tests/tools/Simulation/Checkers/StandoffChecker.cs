@@ -2,6 +2,7 @@ using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
+using Cluster.Tests.Support.Matrix;
 
 namespace Cluster.Simulation.Checkers;
 
@@ -32,6 +33,12 @@ internal sealed class StandoffChecker(World world) : Checker(world)
         if (!executor.Remembers(target.Id.Value))
         {
             Fail($"{executor.Machine.Name} has {target.Name} switched off from boot: it has not met it since it started");
+        }
+
+        if (executor.IsLeaving && World.Plan.Cell is { Work: Work.Reboot, Fault: FaultKind.Cut or FaultKind.OneWayCut }
+            && !_ordered.ContainsKey($"{target.Name} {executor.Machine.Name}"))
+        {
+            Fail($"{executor.Machine.Name} is stopping, and has {target.Name} switched off before that node has had its turn");
         }
 
         _ordered[$"{executor.Machine.Name} {target.Name}"] = (target.IsOn, target.Boot);

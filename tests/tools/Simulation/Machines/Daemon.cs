@@ -125,6 +125,9 @@ internal sealed class Daemon : HostProcess
     /// <summary>It was asked to restart, and has not called that off.</summary>
     public bool IsPreparingRestart { get; set; }
 
+    /// <summary>The other units have stopped, and it is about to leave.</summary>
+    public bool IsLeaving { get; set; }
+
     /// <summary>The next daemon on this boot is to resume the incarnation even if it has no members.</summary>
     public bool IsAnnounced { get; set; }
 

@@ -125,6 +125,7 @@ internal sealed class Units
     {
         ClusterNode core = daemon.Core;
         yield return (5, core.EndJoining);
+        daemon.IsLeaving = true;
         yield return (double.MaxValue, () => !WaitsForPeer() || !core.IsInGroup);
         yield return (core.Settings.Groups.KillAfter.TotalSeconds, () => !core.IsInGroup);
         Lockd.EndClients(evenPaused: CanLeave());
