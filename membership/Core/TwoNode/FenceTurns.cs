@@ -33,6 +33,9 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     // While the peer may not know of a change: the longest wait that it may go by, and when the last change was applied.
     private (TimeSpan Longest, MonotonicTime At)? _doubt;
 
+    /// <summary>How long a leave waits if the stop has postponed this node's turn.</summary>
+    public static TimeSpan LateLeaveWait => TimeSpan.FromSeconds(50);
+
     /// <summary>Whether either of the two may wait for more than the lease.</summary>
     public bool HasTolerance => _applied > TimeSpan.Zero || _doubt is not null;
 
@@ -41,6 +44,9 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     public MonotonicTime? StoppingSince { get; set; }
 
     private TimeSpan Delay => settings.Values.Quorum.TwoNodeDelay;
+
+    private TimeSpan Missed =>
+        StoppingSince is { } since ? Max(TimeSpan.Zero, since - silence.Since - settings.Timing.LeaseBound) : TimeSpan.Zero;
 
     /// <summary>The silence that neither node fences.</summary>
     public static TimeSpan Tolerated(MembershipTiming timing) => timing.Tolerance > TimeSpan.Zero
@@ -81,14 +87,16 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     public static bool Yields(NodeRecord node, NodeRecord peer, ClusterState state) =>
         node.Intent == NodeIntent.Drain && IsWorking(peer, state);
 
-    /// <summary>Whether this daemon stops unannounced, beside a peer that is to go on working.</summary>
+    /// <summary>
+    /// Whether this daemon stops unannounced, beside a peer that is to go on working. It does not postpone its turn beyond its
+    /// own exit, because nothing would then fence a peer that hangs.
+    /// </summary>
     public bool LeavesWorkTo(NodeRecord peer) =>
-        StoppingSince is not null && state.FindNode(options.Self) is { Intent: NodeIntent.Serve } && IsWorking(peer, state);
+        StoppingSince is not null && state.FindNode(options.Self) is { Intent: NodeIntent.Serve } && IsWorking(peer, state)
+        && (Missed <= Delay / 4 || _applied + Turn(IsFirst(peer), yields: true) + RoundUp(Missed) - Missed < LateLeaveWait);
 
     /// <summary>For how long this node had missed its peer, and still sent to it, when it began to stop.</summary>
-    public TimeSpan MissedBeforeStop(NodeRecord peer) => StoppingSince is { } since && LeavesWorkTo(peer)
-        ? Max(TimeSpan.Zero, since - silence.Since - settings.Timing.LeaseBound)
-        : TimeSpan.Zero;
+    public TimeSpan MissedBeforeStop(NodeRecord peer) => LeavesWorkTo(peer) ? Missed : TimeSpan.Zero;
 
     public TimeSpan WaitFor(NodeRecord peer)
     {

@@ -11,9 +11,6 @@ internal sealed partial class TwoNodeStandoff
     // Covers a fence or the replacement of a hung daemon, and ends before the unit's stop timeout.
     private static readonly TimeSpan s_leaveWait = TimeSpan.FromSeconds(40);
 
-    // A stop in the middle of a silence postpones this node's turn.
-    private static readonly TimeSpan s_lateLeaveWait = TimeSpan.FromSeconds(50);
-
     /// <inheritdoc cref="ClusterNode.WaitsToLeave"/>
     public bool WaitsToLeave(bool hasRequests, MonotonicTime now)
     {
@@ -32,7 +29,7 @@ internal sealed partial class TwoNodeStandoff
     }
 
     private TimeSpan LeaveWaitFor(NodeRecord peer) =>
-        turns.MissedBeforeStop(peer) > TimeSpan.Zero && LevelsOf(peer.Id).Count > 0 ? s_lateLeaveWait : s_leaveWait;
+        turns.MissedBeforeStop(peer) > TimeSpan.Zero && LevelsOf(peer.Id).Count > 0 ? FenceTurns.LateLeaveWait : s_leaveWait;
 
     /// <summary>As <see cref="YieldsTurn"/>, but it speaks just before its own turn: the peer may be stopping too.</summary>
     private bool YieldsToStop(MonotonicTime now)

@@ -14,10 +14,10 @@ internal sealed class FencingRig
 
     public FencingRig(
         int size = 2, uint favoured = 1, ToleranceMutations mutations = default, RestartMutations work = default,
-        bool watchdogs = true, string kubelet = "")
+        bool watchdogs = true, string kubelet = "", double delay = 4)
     {
         Dictionary<NodeId, IReadOnlyList<int>> levels = new() { [new(1)] = [1, 2], [new(2)] = [1, 2], [new(3)] = [1, 2] };
-        QuorumPolicy two = new() { TwoNode = true, TwoNodeDelay = TimeSpan.FromSeconds(4), TwoNodeFavoured = new(favoured) };
+        QuorumPolicy two = new() { TwoNode = true, TwoNodeDelay = TimeSpan.FromSeconds(delay), TwoNodeFavoured = new(favoured) };
         Cluster = new StallCluster(size, TimingOf(6), mutations: mutations, configure: options => options with
         {
             Quorum = size == 2 ? two : options.Quorum,

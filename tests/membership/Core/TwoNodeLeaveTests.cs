@@ -54,6 +54,21 @@ public sealed class TwoNodeLeaveTests
         }
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(15)]
+    public void A_peer_that_hung_before_the_stop_is_fenced_before_the_exit(int delay)
+    {
+        var rig = new FencingRig(delay: delay);
+        rig.Disturb(rig[2], 6);
+        while (Waits(rig) && rig.Now < 100)
+        {
+            rig.Disturb(rig[2], 1);
+        }
+
+        Assert.InRange(rig.FirstOrderOf(1), 6, rig.Now - 5);
+    }
+
     [Fact]
     public void Two_that_stop_meet_again_after_a_short_cut()
     {
