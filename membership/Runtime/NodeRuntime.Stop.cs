@@ -15,6 +15,9 @@ public sealed partial class NodeRuntime
     /// <summary>When only holders are left: as long as a lockd that stops for good waits for them.</summary>
     private static readonly TimeSpan s_holderPatience = TimeSpan.FromSeconds(15);
 
+    /// <summary>Without quorum, the unit's stop timeout of 60 s is not extended.</summary>
+    private static readonly TimeSpan s_patienceWithoutQuorum = TimeSpan.FromSeconds(55);
+
     private static readonly TimeSpan s_leavePatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_memberPause = TimeSpan.FromMilliseconds(20);
 
@@ -247,6 +250,7 @@ public sealed partial class NodeRuntime
     private async Task<string> WaitForMembersAsync(TimeSpan minWait, CancellationToken cancellation)
     {
         MonotonicTime start = Client.BootTime.Now;
+        MonotonicTime quorateAt = start;
         using var over = new CancellationTokenSource();
         Task? releases = null;
         var blockers = new StopBlockers(_holders, _ender, _members.IsStaying);
@@ -268,7 +272,9 @@ public sealed partial class NodeRuntime
                     start = now;
                 }
 
-                TimeSpan wait = _members.Members.Count > 0 ? s_memberPatience : s_holderPatience;
+                quorateAt = IsQuorate ? now : quorateAt;
+                bool isLate = now >= quorateAt + s_patienceWithoutQuorum;
+                TimeSpan wait = _members.Members.Count > 0 || isLate ? s_memberPatience : s_holderPatience;
                 if (members.Length == 0 || now >= start + (wait > minWait ? wait : minWait))
                 {
                     return members;
