@@ -115,7 +115,10 @@ public sealed class WatchdogTests(SharedServers servers)
         string[] disk = Block("disk init").With("DEVICE...", Devices).Split('\n');
 
         await cluster.N1.RunAsync(disk[0]);
-        await ConfigureAsync(cluster.N2, OnSharedDisks(Sections));
+
+        // An emulated daemon may take 15 s to start. Both the watchdog and the other nodes must wait for its restart.
+        await cluster.N1.RunAsync("clusterctl settings set timing.tolerance=30s");
+        await ConfigureAsync(cluster.N2, OnSharedDisks(Sections.With("15s", "45s")));
         await cluster.HealthyAsync();
         await cluster.N1.RunAsync(OnSharedDisks(Block("device add")));
         await cluster.N1.RunAsync(disk[1]);
@@ -123,9 +126,10 @@ public sealed class WatchdogTests(SharedServers servers)
         await cluster.N1.RunAsync($"await shows '{Read}' clusterctl disk list {ServerFiles.SharedDiskPrefix}A");
         await cluster.N1.ExpectAsync("clusterctl device probe pill-n2", "healthy");
         await cluster.N2.ExpectAsync(
-            "systemctl reload clusterd; cat /sys/class/watchdog/watchdog0/{state,timeout}", "^active\n15\n$");
+            "systemctl reload clusterd; cat /sys/class/watchdog/watchdog0/{state,timeout}", "^active\n45\n$");
         await RestoreAsync(cluster, cluster.N2);
         await cluster.N2.ExpectAsync("cat /sys/class/watchdog/watchdog0/state", "^inactive");
+        await cluster.N1.RunAsync("clusterctl settings set timing.tolerance=0s");
     });
 
     [Fact]
