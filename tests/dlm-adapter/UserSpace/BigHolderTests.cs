@@ -26,22 +26,32 @@ public sealed class BigHolderTests : IAsyncDisposable
         }
 
         LockSpaceHost host = lockd.Hosts.Single();
-        Task closed = Eventually.Ends(holder.DisposeAsync().AsTask(), "the goodbye");
-        HashSet<int> seen = [0];
-        for (; !closed.IsCompleted; Thread.Sleep(1))
+        Dictionary<int, int> recordedByOrphans = [];
+        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        host.GateQueue.Post(LookBetweenSlices);
+        await holder.DisposeAsync();
+        await Eventually.Ends(done.Task, "the last orphan");
+
+        Assert.Contains(recordedByOrphans.Keys, orphans => orphans < Count);
+        Assert.All(recordedByOrphans, seen => Assert.Equal((0, Count), (seen.Key % LockSpaceHost.SliceSize, seen.Value)));
+
+        void LookBetweenSlices()
         {
-            lock (host.Gate)
+            int orphans = host.Users.Orphans.All.Count();
+            if (orphans > 0 && !recordedByOrphans.ContainsKey(orphans))
             {
-                if (seen.Add(host.Users.Orphans.All.Count()))
-                {
-                    Assert.Equal(Count, host.Users.Orphans.ToGrants().Length);
-                }
+                recordedByOrphans[orphans] = host.Users.Orphans.ToGrants().Length;
+            }
+
+            if (orphans == Count || host.IsEnded)
+            {
+                done.SetResult();
+            }
+            else
+            {
+                host.GateQueue.Post(LookBetweenSlices);
             }
         }
-
-        await closed;
-        Assert.Contains(seen, orphans => orphans is > 0 and < Count);
-        Assert.All(seen, orphans => Assert.Equal(0, orphans % LockSpaceHost.SliceSize));
     }
 
     [Fact]
