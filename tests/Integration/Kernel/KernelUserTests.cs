@@ -109,28 +109,63 @@ public class KernelUserTests(SharedGuests shared)
 
     [Fact]
     public Task A_gfs2_that_withdraws_leaves_its_lock_space_and_the_other_goes_on() => shared.RunAsync(
-        async (running, n1, _, n3) =>
+        async (running, n1, n2, _) =>
         {
-            Volume volume = new("gfs2", 5, "withdrawing");
-            string controls = $"/sys/fs/gfs2/{GuestCluster.Name}:{volume.LockSpace}";
-            string file = $"{volume.Folder}/file";
-            await volume.FormatAsync(n1, Cancellation);
-            await Task.WhenAll(volume.MountAsync(n1, Cancellation), volume.MountAsync(n3, Cancellation));
-            await n3.RunAsync($"echo before | dd of={file} conv=fsync", Cancellation);
+            Volume volume = await WithdrawAsync(n2, n1, "withdrawing");
 
-            // The first write stands for gfs2-utils' udev rule; the kernel keeps the answer until it asks.
-            await n3.RunAsync($"echo 1 >{controls}/lock_module/withdraw; echo 1 >{controls}/withdraw", Cancellation);
-
-            Assert.DoesNotContain(volume.LockSpace, (await n3.RunAsync("ls /sys/kernel/dlm", Cancellation)).Split('\n'));
-            Assert.Equal("before\nafter\n", await n1.RunAsync($"flock {file} echo after >>{file}; cat {file}", Cancellation));
+            Assert.Equal("before\nafter\n", await AppendAsync(n1, volume));
             await volume.UnmountAsync(n1, Cancellation);
 
             // In Linux 6.1.195, unmounting a withdrawn GFS2 waits ten minutes for unlocks in the lock space that it has left.
-            n3.Power.Kill();
-            await running.UntilAsync(
-                "n3 is fenced", n1, seen => seen.Nodes.Single(node => node.Name == n3.Name).State == NodeState.Fenced);
+            await FenceAsync(running, n2);
         },
-        fenced: "n3");
+        fenced: "n2");
+
+    [Fact]
+    public Task An_older_kernel_waits_for_the_fence_of_a_node_that_withdraws_with_a_dirty_journal()
+    {
+        Assert.SkipUnless(KernelSettings.Kernels is [not "7.3", .., "7.3"], "CLUSTER_KERNELS does not mix 7.3 with an older one");
+        return shared.RunAsync(
+            async (running, n1, _, n3) =>
+            {
+                Volume volume = await WithdrawAsync(n3, n1, "dirty");
+
+                Task<string> appended = AppendAsync(n1, volume);
+                await Task.Delay(TimeSpan.FromSeconds(5), Cancellation);
+                Assert.False(appended.IsCompleted, "n1 used the file before it could replay the journal");
+                await FenceAsync(running, n3);
+
+                Assert.Equal("before\nafter\n", await appended);
+                await volume.UnmountAsync(n1, Cancellation);
+            },
+            fenced: "n3");
+    }
+
+    private static async Task<Volume> WithdrawAsync(Guest leaver, Guest other, string lockSpace)
+    {
+        Volume volume = new("gfs2", 5, lockSpace);
+        string controls = $"/sys/fs/gfs2/{GuestCluster.Name}:{lockSpace}";
+        await volume.FormatAsync(other, Cancellation);
+        await Task.WhenAll(volume.MountAsync(other, Cancellation), volume.MountAsync(leaver, Cancellation));
+        await leaver.RunAsync($"echo before | dd of={volume.Folder}/file conv=fsync", Cancellation);
+
+        // The first write stands for gfs2-utils' udev rule. From Linux 6.19 on, the second returns before the withdraw is done.
+        await leaver.RunAsync($"echo 1 >{controls}/lock_module/withdraw; echo 1 >{controls}/withdraw", Cancellation);
+        await leaver.RunAsync($"while [ -e /sys/kernel/dlm/{lockSpace} ]; do sleep 0.2; done", Cancellation);
+        return volume;
+    }
+
+    private static Task<string> AppendAsync(Guest guest, Volume volume) =>
+        guest.RunAsync($"file={volume.Folder}/file; flock $file echo after >>$file; cat $file", Cancellation);
+
+    private static async Task FenceAsync(RunningGuests running, Guest guest)
+    {
+        guest.Power.Kill();
+        await running.UntilAsync(
+            $"{guest.Name} is fenced",
+            running.Guests[0],
+            seen => seen.Nodes.Single(node => node.Name == guest.Name).State == NodeState.Fenced);
+    }
 
     private static Task<string[]> OnEachAsync(IEnumerable<Guest> guests, string script) =>
         Task.WhenAll(guests.Select(guest => guest.RunAsync(script, Cancellation)));
