@@ -128,6 +128,10 @@ public sealed class ServiceClaimTests
         FailStop(1);
 
         Assert.Equal("n4 n1", string.Join(' ', _driver.State.OpenOperations.Select(each => each.NodeName)));
+        Assert.False(Report(2, holds: true).Accepted);
+        _driver.Reboot(1);
+        Assert.True(Report(2, holds: true).Accepted);
+        Assert.Contains(_driver.State.OpenOperations, each => each.NodeName == "n4");
     }
 
     [Theory]
