@@ -31,6 +31,9 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     /// <summary>What the next start of a program uses.</summary>
     public ProgramSet Programs { get; set; } = programs;
 
+    /// <summary>Further options for each start of lockd.</summary>
+    public IReadOnlyList<string> LockdOptions { get; set; } = [];
+
     public Service? Daemon { get; private set; }
 
     public Service? Lockd { get; private set; }
@@ -138,8 +141,11 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     public Task StartLockdAsync() => LaunchLockd(LocalCluster.UserSpaceSpace).ReadyAsync();
 
     public Service LaunchLockd(string space) => Lockd = Start(
-        Programs.Lockd, "--membership-socket", MembersSocket, "--client-socket", "lockd.sock",
-        "--listen", $"127.0.0.1:{_ports[2]}", "--space", space);
+        Programs.Lockd,
+        [
+            "--membership-socket", MembersSocket, "--client-socket", "lockd.sock",
+            "--listen", $"127.0.0.1:{_ports[2]}", "--space", space, .. LockdOptions,
+        ]);
 
     public Task StartWorkloadAsync(int nodeCount, string sharedFolder) => (Workload = Start(
         Programs.Workload,

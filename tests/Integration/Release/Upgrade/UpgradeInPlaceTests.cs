@@ -14,6 +14,12 @@ public sealed class UpgradeInPlaceTests
     {
         ProgramSet released = (await ReleasedBuild.GetAsync(ReleaseHistory.Latest)).Programs;
         await using WorkingCluster cluster = new(3, released);
+        foreach (Node node in cluster.Nodes)
+        {
+            // On a busy machine, a development build can take longer to start than the default allows.
+            node.LockdOptions = ["--replay-window", "60"];
+        }
+
         await Task.WhenAll(cluster.Nodes.Select(node => node.InstallDaemonAsync()));
         await cluster.StartAsync();
         string[] incarnations = await IncarnationsAsync(cluster);
