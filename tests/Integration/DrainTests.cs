@@ -18,8 +18,7 @@ public class DrainTests
         (NodeDefinition leaves, NodeDefinition stays) = (cluster.Nodes[2], cluster.Nodes[0]);
         await cluster.UntilAsync(
             "the lock servers are there", [stays], seen => seen.Quorum.SettingsVersion > 0 && seen.Groups.Any(group => group is { State: GroupState.Ready, Members.Count: 3 }));
-        await Eventually.Holds(() => File.Exists(leaves.LockdSocket), "lockd to listen");
-        await using LockdClient client = await LockdClient.ConnectAsync(leaves.LockdSocket, LocalCluster.UserSpaceSpace, TestContext.Current.CancellationToken);
+        await using LockdClient client = await RunningCluster.ConnectLockdAsync(leaves);
         HeldLock held = await Eventually.Ends(client.LockAsync("volume-7", LockMode.EX, null, TestContext.Current.CancellationToken).AsTask(), "the lock");
 
         // The holder does not give way: everybody is told, and nothing is lost.

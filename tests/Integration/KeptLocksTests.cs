@@ -28,8 +28,8 @@ public sealed class KeptLocksTests
         await using LockSpace holder = await LockManager.JoinAsync(here, s_space, Cancellation);
         await using LockSpace rival = await LockManager.JoinAsync(there, s_space, Cancellation);
         await using LockSpace leaver = await LockManager.JoinAsync(there, s_space, Cancellation);
-        await using LockdClient client = await LockdClient.ConnectAsync(victim.LockdSocket, LocalCluster.UserSpaceSpace);
-        await using LockdClient rivalClient = await LockdClient.ConnectAsync(other.LockdSocket, LocalCluster.UserSpaceSpace);
+        await using LockdClient client = await RunningCluster.ConnectLockdAsync(victim);
+        await using LockdClient rivalClient = await RunningCluster.ConnectLockdAsync(other);
         ILockSpace[] rivals = [rival, rivalClient];
         HeldLock[] held = await LockAsync([holder, client], "held", LockMode.EX);
         await LockAsync(rivals, "apart", LockMode.NL);

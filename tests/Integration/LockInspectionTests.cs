@@ -20,8 +20,8 @@ public class LockInspectionTests
             "every lockd has joined",
             [asked],
             seen => seen.Groups.Any(group => group is { State: GroupState.Ready, Members.Count: 3 }));
-        await using LockdClient holder = await ConnectAsync(holding);
-        await using LockdClient waiter = await ConnectAsync(waiting);
+        await using LockdClient holder = await RunningCluster.ConnectLockdAsync(holding);
+        await using LockdClient waiter = await RunningCluster.ConnectLockdAsync(waiting);
         HeldLock held = await Eventually.Ends(holder.LockAsync("volume-7", LockMode.EX, null, cancellation).AsTask(), "the lock");
         Task<HeldLock> next = waiter.LockAsync("volume-7", LockMode.PR, null, cancellation).AsTask();
 
@@ -34,11 +34,5 @@ public class LockInspectionTests
         Assert.Matches($@"{LocalCluster.UserSpaceSpace} +ready +.* 1 +1 +\d+ +-", await RunningCluster.CtlAsync(asked, "locks"));
         await held.UnlockAsync();
         await (await Eventually.Ends(next, "the next holder")).UnlockAsync();
-    }
-
-    private static async Task<LockdClient> ConnectAsync(NodeDefinition node)
-    {
-        await Eventually.Holds(() => File.Exists(node.LockdSocket), $"lockd of {node.Name} to listen");
-        return await LockdClient.ConnectAsync(node.LockdSocket, LocalCluster.UserSpaceSpace, TestContext.Current.CancellationToken);
     }
 }

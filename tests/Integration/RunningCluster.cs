@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Cluster.Api.Contract;
+using Cluster.Locks.UserSpace.Client;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
@@ -52,6 +53,23 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <summary>Starts it and waits for nothing.</summary>
     public static async Task<RunningCluster> LaunchAsync(LocalClusterOptions options) =>
         new(await LocalCluster.StartAsync(options, TestContext.Current.CancellationToken));
+
+    /// <summary>Waits for a lockd that has just started: it may be a member before it serves clients.</summary>
+    public static Task<LockdClient> ConnectLockdAsync(NodeDefinition node) => Eventually.Gives<LockdClient>(
+        async () =>
+        {
+            try
+            {
+                LockdClientOptions options = new() { ConnectTimeout = Eventually.Deadline };
+                return await LockdClient.ConnectAsync(
+                    node.LockdSocket, LocalCluster.UserSpaceSpace, options, TestContext.Current.CancellationToken);
+            }
+            catch (LockdConnectException error) when (error.MayRetry)
+            {
+                return null;
+            }
+        },
+        $"lockd of {node.Name} to serve");
 
     public async Task<ClusterDocument> AllUpAsync() => await UntilAsync(
         "all nodes are up under a leader",
