@@ -199,7 +199,11 @@ public sealed class ResourceRunnerTests : IDisposable
     {
         _root.Script("systemctl", $"#!/bin/sh\nprintf '%s\\n' {properties}\n");
 
-        Assert.Equal(outcome, (await RunAsync(s_unit with { CheckTimeoutMs = 2500 }, ResourceAction.Probe)).Outcome);
+        // The probe of a unit between two states lasts for its whole timeout.
+        bool isPending = properties.Contains("deactivating", StringComparison.Ordinal);
+        ResourceSpec unit = isPending ? s_unit with { CheckTimeoutMs = 2500 } : s_unit;
+
+        Assert.Equal(outcome, (await RunAsync(unit, ResourceAction.Probe)).Outcome);
     }
 
     [Fact]
