@@ -14,6 +14,9 @@ internal sealed class DeferralWatch(ClusterState state, DutyLog log, LeaseGranto
     private readonly Proposal _proposal = new(log);
     private readonly SortedDictionary<ulong, (ulong Request, MonotonicTime At)> _seen = [];
 
+    /// <summary>Whether a deferred operation ends unless its request is repeated.</summary>
+    public static bool Lapses(FenceOperation operation) => operation.Cause == FenceCause.LateHolder;
+
     void IDuty.Paused(TimeSpan gap, MonotonicTime now) => _seen.Clear();
 
     public void Tick(IDutyHost host, MonotonicTime now)
@@ -24,7 +27,7 @@ internal sealed class DeferralWatch(ClusterState state, DutyLog log, LeaseGranto
             return;
         }
 
-        foreach (FenceOperation operation in state.DeferredOperations.Where(each => each.Cause == FenceCause.LateHolder))
+        foreach (FenceOperation operation in state.DeferredOperations.Where(Lapses))
         {
             if (!_seen.TryGetValue(operation.Id.Value, out var seen) || seen.Request != operation.RequestedIndex)
             {

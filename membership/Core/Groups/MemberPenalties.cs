@@ -100,6 +100,6 @@ internal sealed class MemberPenalties(ClusterState state, SettingsInForce settin
 
     /// <summary>Whether another request would change nothing. A hold may last for days, and must not fill the log.</summary>
     private bool StaysHeld(FenceCause cause, GroupRecord group, NodeId node) => state.DeferredOperations.Any(each =>
-        each.Node == node && each.Cause == cause && each.Group == group.Name
+        each.Node == node && each.Cause == cause && each.Group == group.Name && !DeferralWatch.Lapses(each)
         && each.Hold == state.Gate.Judge(cause, state.FindNode(node)!, group).Hold);
 }
