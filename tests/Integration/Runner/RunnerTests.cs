@@ -77,6 +77,18 @@ public sealed class RunnerTests
     }
 
     [Fact]
+    public async Task After_a_change_a_failed_suite_ends_one_that_hangs()
+    {
+        using TemporaryFolder folder = new();
+        await File.WriteAllTextAsync(folder["changed"], "tests/tools/Runner/Program.cs");
+
+        Run run = await RunAsync($"--changed {folder["changed"]} --limit 0 default", "Meets_a_bug");
+
+        Assert.Equal((1, "0 passed, 1 failed", 1), run.Summary);
+        Assert.Contains("left out, because a test had failed", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_full_tier_skips_a_part_only_while_its_last_run_has_passed_whole()
     {
         using TemporaryFolder folder = new();

@@ -74,6 +74,13 @@ public sealed class Specimens
     public void Expects_low_priority() => InFirstRun(() =>
         Assert.Matches(@"^([4-9]|1\d)$", File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ')[16])); // The nice value.
 
+    [Fact(Explicit = true)]
+    public void Meets_a_bug_and_fails() => InFirstRun(() => Assert.Fail("two holders"));
+
+    [Fact(Explicit = true)]
+    [CpuBound]
+    public Task Meets_a_bug_and_hangs() => Task.Delay(5 * Eventually.Deadline);
+
     private static void TimeOut() => throw new WaitTimeoutException("waited in vain");
 
     private static void InFirstRun(Action misbehave)

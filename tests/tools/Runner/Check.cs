@@ -6,9 +6,9 @@ internal sealed record Check(string Program) : Job(Program, Demand.CpuBound)
     /// <summary>How a line begins with which the program reports a part that it could not run.</summary>
     private const string Skipped = "skipped: ";
 
-    public override async Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync()
+    public override async Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync(CancellationToken cancellation)
     {
-        Execution run = await Execution.RunAsync(Path.GetFullPath(Program), [], Demand);
+        Execution run = await Execution.RunAsync(Path.GetFullPath(Program), [], Demand, cancellation);
         return (
         [
             run.ExitCode == 0

@@ -19,8 +19,9 @@ internal sealed record Execution(int? ExitCode, string Output, TimeSpan Cpu)
 
     public string Ending => ExitCode is null ? $"was killed after {s_limit.TotalMinutes} minutes" : $"exited with {ExitCode}";
 
-    /// <summary>Runs a program in its own folder.</summary>
-    public static async Task<Execution> RunAsync(string path, IEnumerable<string> arguments, Demand demand)
+    /// <summary>Runs a program in its own folder. Cancellation kills it.</summary>
+    public static async Task<Execution> RunAsync(
+        string path, IEnumerable<string> arguments, Demand demand, CancellationToken cancellation)
     {
         string log = Path.GetTempFileName();
 
@@ -32,12 +33,14 @@ internal sealed record Execution(int? ExitCode, string Output, TimeSpan Cpu)
             WorkingDirectory = Path.GetDirectoryName(path),
             RedirectStandardOutput = true,
         })!;
-        await process.WaitForExitAsync().WaitAsync(s_limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await process.WaitForExitAsync(cancellation).WaitAsync(s_limit, cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         int? code = process.HasExited ? process.ExitCode : null;
         process.Kill(entireProcessTree: true);
-        string output = await File.ReadAllTextAsync(log);
+        string output = await File.ReadAllTextAsync(log, CancellationToken.None);
         File.Delete(log);
-        return new Execution(code, output, SumOfTimes(await process.StandardOutput.ReadToEndAsync()));
+        cancellation.ThrowIfCancellationRequested();
+        return new Execution(code, output, SumOfTimes(await process.StandardOutput.ReadToEndAsync(cancellation)));
     }
 
     /// <summary>Adds up what the shell's <c>times</c> prints, such as <c>1m2.5s</c>.</summary>

@@ -4,5 +4,5 @@ namespace Cluster.Tests.Runner;
 internal abstract record Job(string Name, Demand Demand)
 {
     /// <returns>Its results, and the CPU time of its processes and of those that they waited for.</returns>
-    public abstract Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync();
+    public abstract Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync(CancellationToken cancellation);
 }

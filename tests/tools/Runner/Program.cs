@@ -8,6 +8,9 @@ if (Options.Parse(args) is not { } options)
     return 2;
 }
 
+const string AfterFailure = "because a test had failed (--all goes on)";
+using var stop = new CancellationTokenSource();
+bool isStopping = false;
 long began = Stopwatch.GetTimestamp();
 List<(string Name, List<Job> Jobs)> queues;
 try
@@ -91,15 +94,37 @@ async Task RunAsync(Job job)
         case null:
             report.LeaveOut(job.Name, "not built from what changed");
             break;
+        case >= 0 when Volatile.Read(ref isStopping):
+            report.LeaveOut(job.Name, AfterFailure);
+            break;
 
         // However long the build took, the tests get half of the limit.
         case > 0 when ends > left && ends > options.Limit / 2:
             report.LeaveOut(job.Name, "for lack of time, though the changes can affect them (--all runs them)");
             break;
         default:
-            long started = Stopwatch.GetTimestamp();
-            (List<TestResult> results, TimeSpan cpu) = await job.RunAsync();
-            report.Add(job, results, Stopwatch.GetElapsedTime(started), cpu);
+            await RunUntilStoppedAsync(job);
             break;
+    }
+}
+
+async Task RunUntilStoppedAsync(Job job)
+{
+    try
+    {
+        long started = Stopwatch.GetTimestamp();
+        (List<TestResult> results, TimeSpan cpu) = await job.RunAsync(stop.Token);
+        report.Add(job, results, Stopwatch.GetElapsedTime(started), cpu);
+
+        // The bug that fails one suite may keep others waiting. Those that run get some time to end, and so to clean up.
+        if (changes is not null && options.Limit is { } limit && results.Exists(result => result.Outcome == Outcome.Failed)
+            && !Interlocked.Exchange(ref isStopping, true))
+        {
+            stop.CancelAfter(limit / 5);
+        }
+    }
+    catch (OperationCanceledException) when (stop.IsCancellationRequested)
+    {
+        report.LeaveOut(job.Name, AfterFailure);
     }
 }

@@ -25,9 +25,9 @@ internal sealed record Suite(string Name, Demand Demand, TestProgram Program, st
         });
 
     /// <summary>Runs it. A method runs a second time only if each of its failures allows that.</summary>
-    public override async Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync()
+    public override async Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync(CancellationToken cancellation)
     {
-        (List<TestResult> results, TimeSpan cpu) = await Program.RunAsync(Name, Selection, Demand);
+        (List<TestResult> results, TimeSpan cpu) = await Program.RunAsync(Name, Selection, Demand, cancellation);
         string[] methods =
         [
             .. results.Where(result => result.Outcome == Outcome.Failed).GroupBy(result => result.Method)
@@ -35,7 +35,7 @@ internal sealed record Suite(string Name, Demand Demand, TestProgram Program, st
         ];
         foreach (string method in methods)
         {
-            (List<TestResult> again, _) = await Program.RunAsync(method, ["-method", method], Demand);
+            (List<TestResult> again, _) = await Program.RunAsync(method, ["-method", method], Demand, cancellation);
             if (again.TrueForAll(result => result.Outcome == Outcome.Passed))
             {
                 results = [.. results.Select(first => first.Method == method && first.Outcome == Outcome.Failed

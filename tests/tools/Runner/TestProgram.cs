@@ -16,7 +16,7 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
     /// <exception cref="InvalidOperationException">The program did not list its tests.</exception>
     public async Task<List<TestMethod>> ListAsync()
     {
-        (int? code, string output, _) = await StartAsync(["-list", "full/json"], Demand.Shared);
+        (int? code, string output, _) = await StartAsync(["-list", "full/json"], Demand.Shared, CancellationToken.None);
         if (code != 0)
         {
             throw new InvalidOperationException($"{path} did not list its tests: {output}");
@@ -27,12 +27,13 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
     }
 
     /// <summary>Runs the selected tests. A crash, a hang or a run without tests is reported as a failed test.</summary>
-    public async Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync(string name, string[] selection, Demand demand)
+    public async Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync(
+        string name, string[] selection, Demand demand, CancellationToken cancellation)
     {
         string report = Path.GetTempFileName();
         try
         {
-            Execution run = await StartAsync(["-noColor", "-xml", report, .. selection], demand);
+            Execution run = await StartAsync(["-noColor", "-xml", report, .. selection], demand, cancellation);
             XDocument document = LoadOrEmpty(report);
             List<TestResult> results = TestResult.Read(document);
 
@@ -64,6 +65,6 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
         }
     }
 
-    private Task<Execution> StartAsync(string[] arguments, Demand demand) =>
-        Execution.RunAsync(path, ["-noAutoReporters", .. options, .. arguments], demand);
+    private Task<Execution> StartAsync(string[] arguments, Demand demand, CancellationToken cancellation) =>
+        Execution.RunAsync(path, ["-noAutoReporters", .. options, .. arguments], demand, cancellation);
 }
