@@ -134,7 +134,8 @@ public sealed partial class ClusterNode
         _cutWatch = new CutWatch(State, _settings, penalties, _grantor);
         _cutProber = new CutProber(options.Self, State);
         _members = new MemberWatch(State, options.Mutations);
-        _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations, _rules);
+        _stalls = new LogStallWatch(options.Self, _settings, State, _dutyLog, options.Mutations);
+        _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations, _rules, _stalls);
         HandoverSteward handovers = new(options.Self, _settings, State, _dutyLog, _contacts, _grantor);
         _joiner = new Joiner(options, State, _dutyLog, Effects);
         _lastVote = new LastVote(options, _settings, State, shutdown, IsGuarded);
@@ -144,7 +145,6 @@ public sealed partial class ClusterNode
         _extender = new GuardExtender(State, _holder, IsGuarded);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
         _evidence = new EvidenceJudge(State, _settings, _witness, listener, options.Mutations, ReportAttempt);
-        _stalls = new LogStallWatch(options.Self, _settings, State, _dutyLog, options.Mutations);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, _dutyLog);
         _stop = new NoQuorumStop(_settings, options);
         _timekeeper = new Timekeeper(

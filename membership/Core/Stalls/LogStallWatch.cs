@@ -35,6 +35,9 @@ internal sealed class LogStallWatch : IDuty
     /// <inheritdoc cref="StallStepDown.IsStandingBack"/>
     public bool IsStandingBack(MonotonicTime now) => _stepDown.IsStandingBack(now);
 
+    /// <summary>On the leader: whether a follower has received entries, and its disk has not yet reached that index.</summary>
+    public bool IsStillSyncing(NodeId node, LogIndex index) => _commits.Of(node) is { HasUnsynced: true } at && at.Match < index;
+
     void IDuty.Answered(ulong request, CommandOutcome outcome, MonotonicTime now) => _reporter.RequestDecided();
 
     void IDuty.Paused(TimeSpan gap, MonotonicTime now)

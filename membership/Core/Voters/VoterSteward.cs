@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// </summary>
 internal sealed class VoterSteward(
     NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor, QuorumGuard guard,
-    MembershipMutations mutations, BootstrapRules rules) : IDuty
+    MembershipMutations mutations, BootstrapRules rules, LogStallWatch stalls) : IDuty
 {
     private static readonly TimeSpan s_pauseAfterRefusal = TimeSpan.FromSeconds(1);
     private readonly SortedDictionary<NodeId, (Incarnation Life, MonotonicTime Since)> _absent = [];
@@ -74,7 +74,7 @@ internal sealed class VoterSteward(
         settings.Values.Quorum,
         self,
         node => Runs(node, now) && (node == self || log.HeardAt(node) > since),
-        log.IsCaughtUp,
+        IsCaughtUp,
         node => IsAway(node, now))
     {
         Mutations = mutations,
@@ -83,6 +83,12 @@ internal sealed class VoterSteward(
         IsSettled =
             now > MonotonicTime.Max(_changedAt, log.Status.LeaderSince) + (VoterSpread.LinkTimePerNode * state.Nodes.Count),
     }.Next();
+
+    /// <summary>
+    /// The engine tolerates a lag, so a node that has booted with a hung disk would pass on the strength of its old log.
+    /// </summary>
+    private bool IsCaughtUp(NodeId learner) => log.IsCaughtUp(learner)
+        && !(state.FindNode(learner) is { } node && stalls.IsStillSyncing(learner, new LogIndex(node.Incarnation.Value)));
 
     private bool Answers(NodeId node, MonotonicTime now) => log.HeardAt(node) > now - settings.Timing.ElectionTimeoutMin;
 
