@@ -110,6 +110,11 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
             {
                 Fail(DrillFailure.Interrupted($"the fence operation ended as {Operation?.Result} before the level had a result"));
             }
+            else if (state.FeatureLevel >= FeatureLevels.Intent && Operation is { Hold: HoldCause.Quorum, Attempts.Count: 0 })
+            {
+                // Another voter has failed, so the cluster needs this node back.
+                Fail(DrillFailure.Interrupted($"fencing {node.Name} would now cost the quorum; nothing was switched off"));
+            }
 
             return;
         }
