@@ -47,6 +47,9 @@ public sealed class MatrixTests
     [InlineData("three/replace-node/cut/bystander/end/permanent", "23")]
     [InlineData("three/devices/blackout/worked/before/permanent", "23")]
     [InlineData("three/upgrade/blocked-lock-port/bystander-of-leader/start/permanent", "23")]
+    [InlineData("two/add-node/blackout/leader/end/permanent", "41")]
+    [InlineData("two/drained-reboot/hung-disk/worked/middle/permanent", "41")]
+    [InlineData("three/drill/hung-disk/bystander-of-leader/before/permanent", "41")]
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 

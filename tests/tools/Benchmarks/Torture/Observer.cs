@@ -49,6 +49,7 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
         return new Observation([.. counted.Select(Observe)])
         {
             IsTwoNode = cell.Shape == Shape.Two && room.Members.Count(HasWorked) == 2,
+            WaitsForAll = cell.Shape == Shape.Two,
             Removed = worked.IsMember ? [] : [Observe(worked) with { IsDrained = true }],
             IsAtOldLevel = cell.Work == Work.Upgrade && newest is { FeatureLevel: < FeatureLevels.TestedPaths },
 

@@ -131,6 +131,7 @@ internal sealed class CellRun
             {
                 Removed = _terminal.State.IsRemoved(fault.Target.Id) ? [ObserveRemoved(fault.Target)] : [],
                 IsTwoNode = _cell.Shape == Shape.Two && machines.Count(each => !each.HasNoVote) == 2,
+                WaitsForAll = _cell.Shape == Shape.Two,
                 IsAtOldLevel = _cell.Work == Work.Upgrade && _terminal.State.FeatureLevel < FeatureLevels.TestedPaths,
                 IsShutDown = work.IsShutDown,
                 FalseAnswer = work.FalseAnswer,

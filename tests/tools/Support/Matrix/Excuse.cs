@@ -26,4 +26,7 @@ public enum Excuse
 
     /// <summary>A node failed before it had prepared for its maintenance, and the command has warned of that.</summary>
     Unprepared,
+
+    /// <summary>All machines have booted but one, and the settings ask to wait for all.</summary>
+    WaitForAll,
 }

@@ -10,6 +10,9 @@ public sealed record Observation(IReadOnlyList<MachineObservation> Machines)
     /// <summary>The cluster was set up in two-node mode, and has two machines.</summary>
     public bool IsTwoNode { get; init; }
 
+    /// <summary>The settings ask for wait-for-all, as two-node mode still does after a third node was added.</summary>
+    public bool WaitsForAll { get; init; }
+
     /// <summary>An upgrade is half done, so the rules of feature level 12 still hold.</summary>
     public bool IsAtOldLevel { get; init; }
 

@@ -35,7 +35,7 @@ public static class Oracle
             all = [.. all.Select(each => each with { Fault = FaultKind.Cut, FaultLasts = each.WasPoweredOff || each.HasNoVote })];
         }
 
-        Excuse? outage = Outage(all, seen.IsTwoNode);
+        Excuse? outage = Outage(all, seen.IsTwoNode) ?? ColdWait(seen);
         Excuse? halt = all.Select(Halt).FirstOrDefault(excuse => excuse is not null);
         Excuse? wait = all.Where(each => each.HadService || !IsUnproven(each)).Select(Wait)
             .FirstOrDefault(excuse => excuse is not null);
@@ -116,6 +116,11 @@ public static class Oracle
 
         return 2 * present.Sum(each => each.Votes) <= voters.Sum(each => each.Votes) ? Excuse.NoMajority : null;
     }
+
+    private static Excuse? ColdWait(Observation seen) =>
+        seen.WaitsForAll && seen.Machines.Any(each => each is { Fault: FaultKind.Blackout, IsOn: false, IsAbsent: true })
+            ? Excuse.WaitForAll
+            : null;
 
     private static bool IsUnproven(MachineObservation machine) =>
         machine is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, WasPoweredOff: false, IsArbiter: false };
