@@ -36,7 +36,7 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
     private static bool IsCordoned(JsonObject node) => node["spec"]?["unschedulable"]?.GetValueKind() == JsonValueKind.True;
 
     /// <returns>Whether anything was changed.</returns>
-    private async Task<bool> RoundAsync(CancellationToken cancellation)
+    internal async Task<bool> RoundAsync(CancellationToken cancellation)
     {
         KubeApi api = kubernetes.Begin(s_deadline, cancellation);
         JsonObject[] requests = await signer.PendingAsync(api).ConfigureAwait(false);

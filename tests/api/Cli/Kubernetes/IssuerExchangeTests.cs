@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
@@ -158,13 +157,12 @@ public sealed class IssuerExchangeTests : IAsyncLifetime
     /// <summary>Runs one round of a new issuer for each expected text. Its own loop would pause by the real clock.</summary>
     private async Task IssueAsync(params string[] logged)
     {
-        MethodInfo round = typeof(Issuer).GetMethod("RoundAsync", BindingFlags.Instance | BindingFlags.NonPublic)!;
         foreach (string text in logged)
         {
             RoundLog log = new(_output);
             using MemberApi members = new(_server.Address.Port, log);
             Issuer issuer = new(_kubernetes, _chart, new Signer(_chart, "test", log), members, log);
-            await log.TryAsync(() => (Task<bool>)round.Invoke(issuer, [CancellationToken.None])!);
+            await log.TryAsync(() => issuer.RoundAsync(CancellationToken.None));
             AssertLogged(text);
         }
     }
