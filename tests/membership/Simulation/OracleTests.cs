@@ -130,6 +130,29 @@ public sealed class OracleTests
     }
 
     [Fact]
+    public void A_lockd_that_cannot_start_excuses_only_the_locks_of_its_living_clients_unless_the_level_is_old()
+    {
+        MachineObservation dead = s_blocked with { Fault = FaultKind.LockdDeath, FaultLasts = true, IsOwnLockStuck = true };
+        MachineObservation outlived = dead with { HasOutlivedLockd = true };
+
+        AssertExcused(Excuse.NoLockd, outlived, s_busy, s_idle);
+        AssertBreach(Breach.LocksNotFreed, dead, s_busy, s_idle);
+        AssertBreach(Breach.LocksBlocked, outlived, s_busy, s_blocked);
+        Assert.True(Oracle.Judge(new Observation([outlived, s_busy, s_blocked]) { IsAtOldLevel = true }).Passes);
+    }
+
+    [Theory]
+    [InlineData(FaultKind.Blackout, true, true)]
+    [InlineData(FaultKind.Blackout, false, false)]
+    [InlineData(FaultKind.PowerLoss, true, false)]
+    public void Wait_for_all_excuses_only_a_cold_start(FaultKind fault, bool isSet, bool passes)
+    {
+        MachineObservation off = s_hung with { Fault = fault, IsOn = false };
+
+        Assert.Equal(passes, Oracle.Judge(new Observation([off, s_blocked, s_blocked]) { WaitsForAll = isSet }).Passes);
+    }
+
+    [Fact]
     public void Nothing_excuses_a_second_copy_or_a_bad_answer() => Assert.Equal(
         [Breach.ServiceTwice, Breach.FalseAnswer, Breach.NoAnswer],
         Oracle.Judge(new Observation([s_hung]) { IsShutDown = true, ServiceRanTwice = true, FalseAnswer = "a", Unanswered = "b" })

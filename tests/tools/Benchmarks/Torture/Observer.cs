@@ -101,6 +101,8 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                 TakesLocks = journal.Has(name, "granted", since) && !journal.Has(name, "refused", since),
                 IsOwnLockStuck = hadLock && !(lasts && machine.Fault == FaultKind.ClientPause)
                     && !room.Machines.Any(each => journal.Has(each.Name, $"use {name}", since)),
+                HasOutlivedLockd = lasts && machine.Fault == FaultKind.LockdDeath && machine.ProcessOf(Machine.Holder) is not null
+                    && !journal.Has(name, "boot", journal.FirstFault ?? 0),
                 RunsService = journal.Has(name, $"use {Journal.Service}", since),
                 SaysHealthy = status?.Healthy,
                 ShowsWayOut = status is not null && status.Attention.Any(IsWayOut),

@@ -21,7 +21,7 @@ public enum Excuse
     /// <summary>A machine lost power before its redefined fence device could report it as on.</summary>
     UnprovenDevice,
 
-    /// <summary>Below feature level 13, no witness counts in the choice between two ends of a lock link.</summary>
+    /// <summary>Below feature level 13, lock links have no witnesses, and an absent <c>lockd</c> leaves no summary.</summary>
     OldLevel,
 
     /// <summary>A node failed before it had prepared for its maintenance, and the command has warned of that.</summary>
@@ -29,4 +29,7 @@ public enum Excuse
 
     /// <summary>All machines have booted but one, and the settings ask to wait for all.</summary>
     WaitForAll,
+
+    /// <summary>A client lives on, and no <c>lockd</c> can start on its node to take its release.</summary>
+    NoLockd,
 }

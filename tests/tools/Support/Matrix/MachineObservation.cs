@@ -66,6 +66,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>The lock that its client held before the work is neither in that client's use, nor to be had by others.</summary>
     public bool IsOwnLockStuck { get; init; }
 
+    /// <summary>That client still runs, and its <c>lockd</c> has died and can't start again.</summary>
+    public bool HasOutlivedLockd { get; init; }
+
     /// <summary>The service runs on it, and the machine does not hang.</summary>
     public bool RunsService { get; init; }
 

@@ -36,7 +36,8 @@ public static class Oracle
         }
 
         Excuse? outage = Outage(all, seen.IsTwoNode) ?? ColdWait(seen);
-        Excuse? halt = all.Select(Halt).FirstOrDefault(excuse => excuse is not null);
+        Excuse? halt = all.Select(each => seen.IsAtOldLevel && each.HasOutlivedLockd ? Excuse.OldLevel : Halt(each))
+            .FirstOrDefault(excuse => excuse is not null);
         Excuse? wait = all.Where(each => each.HadService || !IsUnproven(each)).Select(Wait)
             .FirstOrDefault(excuse => excuse is not null);
         bool hasBrokenEndWon = all.Any(each => each is { Fault: FaultKind.BlockedLockPort, FaultLasts: true, TakesLocks: true });
@@ -58,7 +59,7 @@ public static class Oracle
             // A lock space that waits takes no lock from a sound holder, but hands none on.
             bool hasLostIt = machine.HasBootedSinceFault || machine.Fault != FaultKind.None
                 || (seen.IsTwoNode && all.Any(each => each.IsAbsent));
-            Excuse? excuse = outage ?? Wait(machine) ?? (hasLostIt ? halt : null);
+            Excuse? excuse = outage ?? Wait(machine) ?? (machine.HasOutlivedLockd ? Excuse.NoLockd : hasLostIt ? halt : null);
             Note(hasLockers, Breach.LocksNotFreed, $"the lock of {machine.Name} is stuck", excuse);
         }
 
