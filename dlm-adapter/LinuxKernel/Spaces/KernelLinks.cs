@@ -15,9 +15,6 @@ internal sealed class KernelLinks
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_unreachableAfter = TimeSpan.FromSeconds(10);
 
-    // TCP retransmits up to 120 s after a cut has ended. An awaited peer can be fenced, so that time must not count (L5).
-    private static readonly TimeSpan s_awaitedAfter = TimeSpan.FromSeconds(130);
-
     private Dictionary<MemberId, MonotonicTime> _failingSince = [];
     private MonotonicTime _lookedAt = MonotonicTime.DistantPast;
 
@@ -38,8 +35,8 @@ internal sealed class KernelLinks
                 .ToDictionary(member => member, member => _failingSince.GetValueOrDefault(member, now));
         }
 
-        return new MemberReport(
-            [.. report.Unreachable.Union(FailingFor(s_unreachableAfter))], [.. report.Awaited.Union(FailingFor(s_awaitedAfter))]);
+        // Awaiting such a peer would get one end fenced, and no witness can tell which end is at fault (L3).
+        return new MemberReport([.. report.Unreachable.Union(FailingFor(s_unreachableAfter))], report.Awaited);
     }
 
     private IEnumerable<MemberId> FailingFor(TimeSpan span) =>
