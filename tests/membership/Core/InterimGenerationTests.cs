@@ -218,6 +218,48 @@ public sealed class InterimGenerationTests
         Assert.Contains(new GroupWait(GroupWaitKinds.Suspect, "n3"), GroupWaits.Of(Group, _driver.State));
     }
 
+    [Theory]
+    [InlineData("sAAE=", GroupPhase.Starting)]
+    [InlineData("", GroupPhase.Stopped)]
+    public void A_hung_member_that_is_expelled_is_absent_at_once_if_it_has_a_summary(string summary, GroupPhase phase)
+    {
+        ulong hung = Form()[2];
+        Assert.True(Summarize(new() { Member = hung, Serial = 1, Summary = summary }));
+        _driver.Apply(new Command { GroupReport = new() { Group = "locks", Member = hung, Reports = true, Hung = true } });
+
+        _driver.Apply(new Command { GroupExpel = new() { Group = "locks", Member = hung, IsBlamed = true } });
+
+        Assert.Equal(phase, Group.Phase);
+        Assert.Equal(summary, string.Concat(_driver.LastStart.Unfenced.Select(gone => gone.Summary)));
+        AcknowledgeAll();
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+        Assert.False(Assert.Single(Group.Departed).Clean);
+    }
+
+    [Theory]
+    [InlineData("s", "s", GroupPhase.Starting, 4UL)]
+    [InlineData("s", "", GroupPhase.Stopped, 3UL)]
+    [InlineData("", "s", GroupPhase.Stopped, 3UL)]
+    public void A_cut_starts_one_generation_if_all_losers_have_a_summary(
+        string second, string third, GroupPhase phase, ulong generation)
+    {
+        ulong[] members = Form();
+        Assert.True(Summarize(new() { Member = members[1], Serial = 1, Summary = second }));
+        Assert.True(Summarize(new() { Member = members[2], Serial = 1, Summary = third }));
+        foreach (ulong member in members)
+        {
+            GroupReport report = new() { Group = "locks", Member = member, Reports = true };
+            report.Unreachable.AddRange(members.Where(other => other != member));
+            _driver.Apply(new Command { GroupReport = report });
+        }
+
+        _driver.Apply(new Command { CutResolve = new() { Losers = { 2, 3 } } });
+
+        Assert.Equal((phase, generation), (Group.Phase, Group.Generation.Value));
+        Assert.Equal([members[1], members[2]], Departed);
+        Assert.All(Group.Departed, gone => Assert.False(gone.Clean));
+    }
+
     private bool Summarize(GroupSummarize given)
     {
         given.Group = "locks";

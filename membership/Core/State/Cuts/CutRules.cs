@@ -51,6 +51,15 @@ internal sealed class CutRules(
             }
         }
 
+        // Only now, so that an interim generation has no loser among its members.
+        foreach (CutLink link in links)
+        {
+            if (link.Group.DepartedMap.GetValueOrDefault(link.Loser.Id) is { Summary.Length: > 0 })
+            {
+                generations.TryStart(link.Group);
+            }
+        }
+
         return context.Accepted();
     }
 

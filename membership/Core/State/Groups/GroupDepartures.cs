@@ -93,6 +93,11 @@ internal sealed class GroupDepartures(
         string cause = stall.Cause == GroupStallCause.Hung ? DepartedMember.Hung : "it was cut off";
         group.DepartedMap[id] = group.DepartedMap[id] with { Cause = cause };
         generations.Stop(group, [id], $"expelled: {stall.Detail}");
+        if (group.DepartedMap[id].Summary.Length > 0)
+        {
+            generations.TryStart(group);
+        }
+
         return context.Accepted();
     }
 
