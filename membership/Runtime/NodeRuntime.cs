@@ -133,6 +133,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _members = new MemberSocketServer(options.MemberSocketPath, new MemberHost(this), _logger);
             _inspector = new Inspector(options.Self, _links, _members, _logger);
             _admission = new JoinAdmission(options.Self, this, _inspector, _ports);
+            AnswerDaemons(JoinAdmission.Topic, (question, _) => _admission.ProbeJoinerAsync(question));
             _links.Aside = _inspector.Take;
             _links.Overtaken = Overtaken;
         }

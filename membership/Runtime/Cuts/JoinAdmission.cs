@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using Cluster.Client;
 using Cluster.Client.Protocol;
 using Cluster.Consensus;
@@ -12,6 +13,11 @@ namespace Cluster.Runtime.Cuts;
 /// <summary>Keeps a joiner out of a group that it would stall: a member objects to it, or a cut separates it from one.</summary>
 internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector inspector, PortProber prober)
 {
+    /// <summary>Of the daemons' questions that <see cref="ProbeJoinerAsync"/> answers.</summary>
+    public const string Topic = "joiner";
+
+    private const string Reached = "reached";
+
     // How the admission question of a lock manager begins.
     private const string ReachQuestion = "reach ";
 
@@ -21,6 +27,7 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
     // For the probes to notice a cut that has just ended. It is shorter than the time for which lockd lets a client wait.
     private static readonly TimeSpan s_probeWait = TimeSpan.FromSeconds(2.5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_voterTimeout = TimeSpan.FromSeconds(3);
 
     // Far longer than a service manager takes to start a refused lockd again.
     private static readonly TimeSpan s_refusalShown = TimeSpan.FromSeconds(30);
@@ -59,16 +66,28 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
             await inspector.FindObjectionAsync(members, join.Admission, silent.Enqueue, cancellation).ConfigureAwait(false);
         bool isLockManager = IsLockManager(join);
         Remember(join.Group, isLockManager ? objection : null);
-        if (objection is null && runtime.Status.FeatureLevel >= FeatureLevels.Tolerance)
+
+        // A lone member whose own port is blocked objects to every joiner, and has no other member to report it.
+        uint level = runtime.Status.FeatureLevel;
+        bool doubtsMember = isLockManager && members.Length == 1 && level >= FeatureLevels.TestedPaths;
+        if ((objection is null || doubtsMember) && level >= FeatureLevels.Tolerance)
         {
             await Task.WhenAll(silent.Union(members.Take(isLockManager ? MaxProbedMembers : 0))
                 .Where(member => member.Node != self && member.KeyFingerprint.Length > 0)
-                .Select(member => AwaitPathAsync(joiner, join, member, !silent.Contains(member), cancellation)))
+                .Select(member => AwaitPathAsync(joiner, join, member, !silent.Contains(member), objection, cancellation)))
                 .ConfigureAwait(false);
         }
 
         return objection;
     }
+
+    /// <summary>Probes a joiner's port for its daemon. The question is the joiner's node number and endpoint.</summary>
+    public async Task<string> ProbeJoinerAsync(string question) =>
+        question.Split(' ', 2) is [string number, string endpoint]
+        && uint.TryParse(number, CultureInfo.InvariantCulture, out uint node)
+        && await prober.PassesAsync(new CutProbe(new NodeId(node), endpoint, [], MustAccept: true)).ConfigureAwait(false)
+            ? Reached
+            : "";
 
     private static bool IsLockManager(JoinGroup join) => join.Admission.StartsWith(ReachQuestion, StringComparison.Ordinal);
 
@@ -97,7 +116,7 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
     /// daemon it listens, so a refused connection comes from a firewall.
     /// </summary>
     private async Task AwaitPathAsync(
-        MemberSession joiner, JoinGroup join, GroupMember member, bool listens, CancellationToken cancellation)
+        MemberSession joiner, JoinGroup join, GroupMember member, bool listens, string? objection, CancellationToken cancellation)
     {
         MonotonicTime deadline = await runtime.ReadAsync(
             static (node, now) => now + node.Settings.Timing.Tolerance + node.Settings.Timing.LeaseBound,
@@ -105,6 +124,16 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
         while (await runtime.ReadAsync((node, _) => ProbeOf(node.State, join.Group, member, listens), cancellation)
             .ConfigureAwait(false) is { } probe && !await prober.PassesAsync(probe).ConfigureAwait(false))
         {
+            if (objection is not null)
+            {
+                // The wait may outlast the time for which a refusal is shown.
+                Remember(join.Group, objection);
+                if (!await VoterReachesAsync(join, member.Node, cancellation).ConfigureAwait(false))
+                {
+                    return;
+                }
+            }
+
             // A firewall may stop only this daemon, so the joiner's own probe decides. If it makes none, it is enough that the
             // member has reached it.
             string question = $"{ReachQuestion}{member.Node.Value} 0 {PortProber.TargetOf(member.Endpoint)}";
@@ -131,5 +160,32 @@ internal sealed class JoinAdmission(NodeId self, NodeRuntime runtime, Inspector 
                     .ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>
+    /// Whether a voter on a third node reaches the joiner. Without that test, two joiners behind firewalls of their own would
+    /// outweigh a healthy member.
+    /// </summary>
+    private async Task<bool> VoterReachesAsync(JoinGroup join, NodeId objector, CancellationToken cancellation)
+    {
+        NodeId[] voters = await runtime.ReadAsync(
+            (node, _) => node.State.Voters.Where(id => id != self && id != objector).ToArray(), cancellation)
+            .ConfigureAwait(false);
+        string question = $"{self.Value} {join.Endpoint}";
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(s_voterTimeout);
+        bool[] answers = await Task.WhenAll(voters.Select(async voter =>
+        {
+            try
+            {
+                return await runtime.AskDaemonAsync(voter, Topic, question, deadline.Token).ConfigureAwait(false) == Reached;
+            }
+            catch (Exception e) when (e is InspectionException or OperationCanceledException)
+            {
+                return false;
+            }
+        })).ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        return Array.Exists(answers, reaches => reaches);
     }
 }
