@@ -145,9 +145,14 @@ internal sealed partial class TwoNodeStandoff
     /// <summary>While this node sends nothing, the peer's silence does not count.</summary>
     private void Retreat(LogStall? stall, MonotonicTime now)
     {
-        _retreat.Tick(_partner, stall, HasQuorum(now), now);
+        _retreat.Tick(_partner.IsNone && stall is not null ? Dependant() : _partner, stall, HasQuorum(now), now);
         _pairedAt = _retreat.IsSilent ? now : _pairedAt;
     }
+
+    /// <summary>While this node gains or loses its vote it has no partner, but is still the partner of the other.</summary>
+    private NodeId Dependant() => settings.Values.Quorum.TwoNode
+        ? log.Configuration.Voters.FirstOrDefault(voter => log.Configuration.PartnerOf(voter) == options.Self)
+        : NodeId.None;
 
     /// <summary>When no lease that the peer was ever given can still be good, and it has been silent for as long.</summary>
     private MonotonicTime Over(NodeId peer) => Over(peer, _heard.GetValueOrDefault(peer, MonotonicTime.DistantPast));

@@ -15,6 +15,7 @@ internal sealed class VoterSteward(
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
     private MonotonicTime _wantedSince = MonotonicTime.DistantPast;
     private MonotonicTime _changedAt = MonotonicTime.DistantPast;
+    private LogIndex _wantedAt;
     private ConfigurationChange? _wanted;
 
     /// <summary>Why the engine did not begin the last change that was wanted; empty when it did.</summary>
@@ -57,24 +58,25 @@ internal sealed class VoterSteward(
     /// </summary>
     private ConfigurationChange? Decide(MonotonicTime now)
     {
-        ConfigurationChange? wanted = Plan(now, MonotonicTime.DistantPast);
+        ConfigurationChange? wanted = Plan(now, MonotonicTime.DistantPast, LogIndex.Zero);
         if (wanted is null || wanted != _wanted)
         {
             _wanted = wanted;
             _wantedSince = now;
+            _wantedAt = state.AppliedIndex;
             return null;
         }
 
-        return Plan(now, _wantedSince) == wanted ? wanted : null;
+        return Plan(now, _wantedSince, _wantedAt) == wanted ? wanted : null;
     }
 
-    private ConfigurationChange? Plan(MonotonicTime now, MonotonicTime since) => new VoterPlan(
+    private ConfigurationChange? Plan(MonotonicTime now, MonotonicTime since, LogIndex stored) => new VoterPlan(
         state,
         log.Configuration,
         settings.Values.Quorum,
         self,
         node => Runs(node, now) && (node == self || log.HeardAt(node) > since),
-        IsCaughtUp,
+        node => IsCaughtUp(node, stored),
         node => IsAway(node, now))
     {
         Mutations = mutations,
@@ -85,10 +87,11 @@ internal sealed class VoterSteward(
     }.Next();
 
     /// <summary>
-    /// The engine tolerates a lag, so a node that has booted with a hung disk would pass on the strength of its old log.
+    /// The engine tolerates a lag, so a node whose disk hangs would pass on the strength of its old log.
     /// </summary>
-    private bool IsCaughtUp(NodeId learner) => log.IsCaughtUp(learner)
-        && !(state.FindNode(learner) is { } node && stalls.IsStillSyncing(learner, new LogIndex(node.Incarnation.Value)));
+    private bool IsCaughtUp(NodeId learner, LogIndex stored) => log.IsCaughtUp(learner)
+        && !stalls.IsStillSyncing(learner, stored)
+        && stalls.Current?.Nodes.Contains(new StalledNode(learner, LogStallCause.FollowerDisk)) != true;
 
     private bool Answers(NodeId node, MonotonicTime now) => log.HeardAt(node) > now - settings.Timing.ElectionTimeoutMin;
 

@@ -50,6 +50,15 @@ internal sealed class FencingRig
 
     public void Run(double seconds) => Cluster.Run(seconds);
 
+    /// <summary>Stops at the first step after which something holds.</summary>
+    public void RunUntil(Func<bool> holds)
+    {
+        for (double end = Now + 10; !holds(); Run(0.005))
+        {
+            Assert.True(Now < end, "it has not happened in 10 s");
+        }
+    }
+
     /// <summary>Pauses a node, or cuts it off.</summary>
     public void Disturb(Machine machine, double seconds, bool cuts = false)
     {

@@ -1,3 +1,5 @@
+using Cluster.Membership.Protocol;
+
 namespace Cluster.Membership.Tests;
 
 /// <summary>A hung disk stops the commits of two nodes.</summary>
@@ -58,4 +60,42 @@ public sealed class TwoNodeDiskTests
 
         Assert.Empty(rig.Cluster.WithoutLease);
     }
+
+    [Fact]
+    public void A_node_gets_its_vote_back_only_when_its_disk_works()
+    {
+        (FencingRig rig, StallCluster.Machine away) = WithoutVote();
+        away.HangDisk();
+        SetAside(rig, away, false);
+        rig.Run(20);
+
+        Assert.True(rig.Cluster.Commits(rig.Cluster.Leader));
+        away.SyncTime = TimeSpan.Zero;
+        rig.RunUntil(() => rig.Cluster.Leader.Node.State.Configuration.IsVoter(away.Id));
+    }
+
+    [Fact]
+    public void A_node_whose_disk_hangs_in_the_middle_of_its_promotion_is_fenced()
+    {
+        (FencingRig rig, StallCluster.Machine away) = WithoutVote();
+        SetAside(rig, away, false);
+        rig.RunUntil(() => rig.Cluster.Leader.Node.Log.Configuration.IsJoint);
+        away.HangDisk();
+        rig.Run(60);
+
+        Assert.Equal([$"n{away.Id.Value}"], rig.Orders.Select(each => each.Order.Target).Distinct());
+    }
+
+    private static (FencingRig Rig, StallCluster.Machine Away) WithoutVote()
+    {
+        var rig = new FencingRig();
+        StallCluster.Machine away = rig.Cluster.Followers[0];
+        SetAside(rig, away, true);
+        rig.Run(5);
+        Assert.False(away.Node.Log.Configuration.IsVoter(away.Id));
+        return (rig, away);
+    }
+
+    private static void SetAside(FencingRig rig, StallCluster.Machine node, bool isAside) => rig.Submit(
+        new Command { NodeConfigure = new() { Node = node.Id.Value, Who = "ann", Draining = isAside, Maintenance = isAside } });
 }
