@@ -149,7 +149,10 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
         {
             ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
             NodeDocument? node = now.Nodes.FirstOrDefault(each => each.Name == before.Name);
-            if (node is not null && (node.State == NodeState.Fenced || node.Incarnation != before.Incarnation))
+
+            // A node that has left holds nothing, so the confirmation takes only its vote.
+            bool isDemoted = before.State == NodeState.Left && !now.Quorum.Voters.Contains(before.Name);
+            if (node is not null && (node.State == NodeState.Fenced || node.Incarnation != before.Incarnation || isDemoted))
             {
                 return node;
             }

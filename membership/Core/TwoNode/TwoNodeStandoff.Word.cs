@@ -27,7 +27,7 @@ internal sealed partial class TwoNodeStandoff
 
     /// <summary>The peer without which a confirmation would let this node continue, once its lease is over; null if there is none.</summary>
     public NodeRecord? Confirmable(Incarnation ownLife, MonotonicTime now) =>
-        state.FindNode(Other()) is { State: NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced } peer
+        state.FindNode(Other()) is { State: not NodeLifeState.Absent } peer
         && !HasQuorum(now) && HasSay(peer.Id) && MayAct(peer.Id, ownLife) && !MayBeBehind
             ? peer
             : null;

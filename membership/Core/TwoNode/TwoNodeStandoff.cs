@@ -255,6 +255,9 @@ internal sealed partial class TwoNodeStandoff(
         bool isInQuestion = state.FindNode(other) is { State: NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced } node
             && (!node.IsSpared || _word is not null
                 || state.OpenOperation(other, node.Incarnation) is { IsAskedFor: true } or { Running.Action: AttemptAction.SwitchOff });
+
+        // A node that has left is never fenced, but it may have failed before its vote was taken.
+        isInQuestion |= _word is not null && state.FindNode(other) is { State: NodeLifeState.Left };
         return isSilent && isInQuestion ? state.FindNode(other) : null;
     }
 

@@ -191,6 +191,17 @@ public sealed class WritingTests
     }
 
     [Fact]
+    public async Task The_confirmation_of_a_peer_that_has_left_is_done_when_its_vote_is_gone()
+    {
+        var cluster = new FakeCluster { Quorate = false, Leader = null, StandoffAnswer = "" };
+        cluster.Nodes[1] = cluster.Nodes[1] with { State = NodeState.Left };
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster);
+        using HttpResponseMessage response = await api.PostAsync("/v1/nodes/n2/confirm-fenced", """{"who":"Ada","node":"n2"}""");
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        Assert.Equal("left", (await ApiFixture.JsonAsync(response)).GetProperty("state").GetString());
+    }
+
+    [Fact]
     public async Task One_of_two_that_has_lost_the_other_takes_a_humans_word_without_quorum()
     {
         var cluster = new FakeCluster { Quorate = false, Leader = null, StandoffAnswer = "" };

@@ -1,3 +1,5 @@
+using Cluster.Membership.Protocol;
+
 namespace Cluster.Membership.Tests;
 
 /// <summary>One of two daemons stops while the other has failed.</summary>
@@ -18,6 +20,25 @@ public sealed class TwoNodeLeaveTests
 
         rig.Disturb(rig[2], 10);
         Assert.False(Waits(rig));
+    }
+
+    [Fact]
+    public void A_peer_that_fails_between_its_leave_and_its_demotion_is_not_fenced_but_can_be_confirmed()
+    {
+        var rig = new FencingRig();
+        (ClusterNode staying, StallCluster.Machine leaving) = (rig.Cluster.Leader.Node, rig.Cluster.Followers[0]);
+        rig.Submit(new Command { NodeLeave = new() { Node = leaving.Id.Value, Incarnation = leaving.Node.Incarnation.Value } });
+        rig.RunUntil(() => staying.State.FindNode(leaving.Id)!.State == NodeLifeState.Left);
+        leaving.IsRunning = false;
+        rig.Run(30);
+
+        Assert.Equal($"n{leaving.Id.Value}", staying.ConfirmablePeer(rig.Cluster.Now));
+        Assert.Equal("", staying.ConfirmPeer(leaving.Id, Incarnation.None, "ann", "", rig.Cluster.Now));
+        rig.Run(5);
+
+        Assert.True(rig.Cluster.Commits(rig.Cluster.Leader));
+        Assert.True(staying.LeaseDeadline > rig.Cluster.Now);
+        Assert.Empty(rig.Orders);
     }
 
     [Fact]

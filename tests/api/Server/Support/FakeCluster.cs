@@ -15,6 +15,7 @@ namespace Cluster.Api.Server.Tests.Support;
 /// <summary>A cluster of three nodes whose documents the test arranges. Counts what it is asked to change.</summary>
 internal sealed partial class FakeCluster : ICluster
 {
+    private readonly List<string> _voters = ["n1", "n2", "n3"];
     private readonly ConcurrentQueue<Command> _commands = new();
     private readonly Lock _gate = new();
     private readonly List<ClusterEvent> _events = [];
@@ -177,7 +178,7 @@ internal sealed partial class FakeCluster : ICluster
                 Majority = 2,
                 VotersUp = 0,
                 WaitsToTakePart = WaitsToTakePart,
-                Voters = ["n1", "n2", "n3"],
+                Voters = [.. _voters],
                 Missing = [.. Missing],
                 Stall = Stall,
                 SettingsVersion = Settings[^1].Version,
@@ -294,7 +295,11 @@ internal sealed partial class FakeCluster : ICluster
 
     public Task<string?> ConfirmPeerAsync(NodeDocument node, ulong incarnation, string who, string note, bool isDry, CancellationToken cancellation)
     {
-        if (StandoffAnswer is "" && !isDry)
+        if (StandoffAnswer is "" && !isDry && node.State == NodeState.Left)
+        {
+            _voters.Remove(node.Name);
+        }
+        else if (StandoffAnswer is "" && !isDry)
         {
             int at = Nodes.FindIndex(each => each.Id == node.Id);
             Nodes[at] = Nodes[at] with { State = NodeState.Fenced, Evidence = Evidence.ConfirmedByHuman, ConfirmedBy = who };
