@@ -8,15 +8,16 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Runtime.Restarts;
 
 /// <summary>
-/// The local group members, for the daemon's next start on the same boot. A member is written before its client learns of it.
-/// Nothing is synced: whatever loses the page cache also ends the members. A file that can't be kept up to date is deleted, and
-/// the next daemon then joins as a new incarnation.
+/// The local group members, for the daemon's next start on the same boot. A member is written before its client learns of it,
+/// unless the disk hangs. Nothing is synced: whatever loses the page cache also ends the members. A file that can't be written is
+/// deleted, and the next daemon then joins as a new incarnation.
 /// </summary>
 internal sealed partial class MembershipFile(string dataDirectory, string bootId, ILogger logger)
 {
     private const string Name = "memberships";
 
     private static readonly FileLimit s_limit = new("the list of local members", 64 << 20);
+    private static readonly TimeSpan s_diskPatience = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly string _path = Path.Combine(dataDirectory, Name);
@@ -29,6 +30,8 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
     };
 
     private RestartPoint? _nextPoint;
+    private byte[]? _unwritten;
+    private Task<string?> _written = Task.FromResult<string?>(null);
 
     /// <summary>The members as last recorded.</summary>
     public IReadOnlyList<KeptMember> Members
@@ -238,17 +241,36 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         return file is null ? null : KeptNode.Parser.ParseFrom(file);
     });
 
+    /// <summary>
+    /// A hung disk must not hold up a join, a leave or a claim that the cluster has committed and waits for (L7). So the caller
+    /// waits only briefly, and the newest content follows when the disk works.
+    /// </summary>
     private string? Save()
+    {
+        bool isBehind = !_written.IsCompleted;
+        if (Interlocked.Exchange(ref _unwritten, _kept.Incarnation == 0 ? [] : _kept.ToByteArray()) is null)
+        {
+            _written = _written.ContinueWith(
+                _ => Write(Interlocked.Exchange(ref _unwritten, null)!),
+                CancellationToken.None,
+                TaskContinuationOptions.LongRunning,
+                TaskScheduler.Default);
+        }
+
+        return !isBehind && _written.Wait(s_diskPatience) ? _written.Result : "the disk does not complete writes";
+    }
+
+    private string? Write(byte[] content)
     {
         try
         {
-            if (_kept.Incarnation == 0)
+            if (content.Length == 0)
             {
                 File.Delete(_path);
                 return null;
             }
 
-            AtomicFile.Write(_path, _kept.ToByteArray(), Durability.Unsynced);
+            AtomicFile.Write(_path, content, Durability.Unsynced);
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
