@@ -16,7 +16,13 @@ internal sealed class FailedSync : Fault
         machine.Disk.Folder.FailsNextSync = true;
         if (random.Chance(0.5))
         {
-            world.After(random.LogMs(50, 2_000), () => machine.PowerOff(Name));
+            world.After(random.LogMs(50, 2_000), () =>
+            {
+                if (!world.Healing)
+                {
+                    machine.PowerOff(Name);
+                }
+            });
             world.After(SimTime.Seconds(2) + random.LogMs(20, 4_000), () => machine.PowerOn("by itself"));
         }
     }
