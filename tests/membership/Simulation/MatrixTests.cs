@@ -50,6 +50,7 @@ public sealed class MatrixTests
     [InlineData("two/add-node/blackout/leader/end/permanent", "41")]
     [InlineData("two/drained-reboot/hung-disk/worked/middle/permanent", "41")]
     [InlineData("three/drill/hung-disk/bystander-of-leader/before/permanent", "41")]
+    [InlineData("three/devices/cut/worked/before/permanent", "41")]
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 

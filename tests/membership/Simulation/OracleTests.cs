@@ -114,6 +114,7 @@ public sealed class OracleTests
 
         AssertExcused(Excuse.UnprovenDevice, dead with { HadService = true, IsOwnLockStuck = true }, s_blocked, s_blocked);
         AssertBreach(Breach.ServiceDown, dead, s_blocked, s_blocked);
+        AssertBreach(Breach.LocksBlocked, dead with { WasPoweredOff = true }, s_blocked, s_blocked);
         AssertBreach(Breach.LocksNotFreed, dead, s_busy, s_blocked with { IsOwnLockStuck = true });
         AssertBreach(Breach.LocksBlocked, dead with { HasUnprovenDevice = false }, s_blocked, s_blocked);
         AssertBreach(Breach.LocksBlocked, s_hung with { HasUnprovenDevice = true }, s_blocked, s_blocked);

@@ -183,6 +183,7 @@ internal sealed class CellRun
             HasNoVote = machine == _world.Machines[^1]
                 && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
             HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.All(each => each.IsOfFile),
+            WasRedefinedDuringFence = isWorked && work.HasOvertakenFence,
             Votes = _cell.Work == Work.Votes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
             HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt || work.IsStillBooting(machine),
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,

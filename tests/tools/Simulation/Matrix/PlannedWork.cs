@@ -31,6 +31,9 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     /// <summary>The fault strikes in the moment between the join of a third node and its promotion.</summary>
     public bool EndsBeforePromotion { get; private set; }
 
+    /// <summary>The device was redefined while it was fencing its node.</summary>
+    public bool HasOvertakenFence { get; private set; }
+
     public string? FalseAnswer => _falseAnswer ??=
         IsShutdownReported && world.Members.FirstOrDefault(each => each.Units is { Supervisor.RunsService: true }) is { } busy
             ? $"the shutdown has succeeded, but the service runs on {busy.Name}"
@@ -86,7 +89,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
             && terminal.Add(world.Machines[^1], isArbiter: false) && At(Phase.Middle) && Install(world.Machines[^1]),
         Work.Votes => SetVotes(2) && At(Phase.Middle) && SetVotes(1),
         Work.Settings => ChangeSettings(),
-        Work.Devices => terminal.DefineDevice(worked, address: "second"),
+        Work.Devices => RedefineDevice(),
         Work.Drill => Drill(),
         Work.Move => Move(),
         Work.Shutdown => ShutDown(),
@@ -175,6 +178,13 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
             NodeConfigure change = new() { Node = worked.Id.Value, Who = Who, Maintenance = true, AwaitsNode = awaitsNode };
             return new Command { NodeConfigure = change };
         }
+    }
+
+    private bool RedefineDevice()
+    {
+        bool isDone = terminal.DefineDevice(worked, address: "second");
+        HasOvertakenFence = terminal.State.OpenOperations.Any(each => each.Node == worked.Id && each.Attempts.Count > 0);
+        return isDone;
     }
 
     private bool Resume()

@@ -1,6 +1,6 @@
 namespace Cluster.Tests.Support.Matrix;
 
-/// <summary>The exceptions to L7, which no safe design avoids. Each has its reason on the page of guarantees.</summary>
+/// <summary>The exceptions to L7. Each has its reason on the page of guarantees.</summary>
 public enum Excuse
 {
     /// <summary>No majority of the machines runs.</summary>

@@ -48,6 +48,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>The operator has pointed its fence device at another address, where it was never seen on.</summary>
     public bool HasUnprovenDevice { get; init; }
 
+    /// <summary>That happened while the former address was being used to fence it.</summary>
+    public bool WasRedefinedDuringFence { get; init; }
+
     /// <summary>The operator has asked for it to be fenced.</summary>
     public bool IsFenceRequested { get; init; }
 

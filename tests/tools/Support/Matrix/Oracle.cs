@@ -119,12 +119,14 @@ public static class Oracle
     }
 
     private static Excuse? ColdWait(Observation seen) =>
-        seen.WaitsForAll && seen.Machines.Any(each => each is { Fault: FaultKind.Blackout, IsOn: false, IsAbsent: true })
+        seen.WaitsForAll && seen.Machines.Any(each =>
+            each is { Fault: FaultKind.Blackout, FaultLasts: true, IsOn: false, IsStopped: false, HasNoVote: false })
             ? Excuse.WaitForAll
             : null;
 
     private static bool IsUnproven(MachineObservation machine) =>
-        machine is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, WasPoweredOff: false, IsArbiter: false };
+        machine is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, IsArbiter: false }
+        && (!machine.WasPoweredOff || machine.WasRedefinedDuringFence);
 
     /// <summary>Why the whole lock space may wait for a machine.</summary>
     private static Excuse? Halt(MachineObservation machine) => Wait(machine) switch
