@@ -60,7 +60,7 @@ internal sealed class FenceGovernor(
     /// <param name="now">The time.</param>
     public bool Allows(FenceOperation operation, bool canGoOnWithout, MonotonicTime now)
     {
-        (HoldCause cause, string detail) = Judge(operation, !canGoOnWithout && !guard.Allows(operation.Node, now));
+        (HoldCause cause, string detail) = Judge(operation, !canGoOnWithout && !guard.Allows(operation.Node, now, operation.Id));
         if (cause is not (HoldCause.Quorum or HoldCause.TwoNode))
         {
             _postponed.Remove(operation.Id.Value);

@@ -120,7 +120,8 @@ public sealed partial class ClusterNode
         _standoff = new TwoNodeStandoff(
             options, _settings, State, _dutyLog, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels,
             silence, new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet, shutdown, _maintenance);
-        QuorumGuard guard = new(_dutyLog, _settings, State);
+        _stalls = new LogStallWatch(options.Self, _settings, State, _dutyLog, options.Mutations);
+        QuorumGuard guard = new(_dutyLog, _settings, State, _stalls);
         _supervisor = new FenceSupervisor(
             options.Self, options, _settings, State, _dutyLog, _grantor, _assembly, _standoff, planner, guard, _kubelets,
             _lateUnfencing, _workloads, _lateSwitchOffs);
@@ -134,7 +135,6 @@ public sealed partial class ClusterNode
         _cutWatch = new CutWatch(State, _settings, penalties, _grantor);
         _cutProber = new CutProber(options.Self, State);
         _members = new MemberWatch(State, options.Mutations);
-        _stalls = new LogStallWatch(options.Self, _settings, State, _dutyLog, options.Mutations);
         _voters = new VoterSteward(options.Self, _settings, State, _dutyLog, _grantor, guard, options.Mutations, _rules, _stalls);
         HandoverSteward handovers = new(options.Self, _settings, State, _dutyLog, _contacts, _grantor);
         _joiner = new Joiner(options, State, _dutyLog, Effects);

@@ -48,6 +48,8 @@ internal sealed class DiskWatch(StallTimes times)
     public bool IsHung(MonotonicTime now) => _timer.Check(times.Limit, now) || _test.Check(times.Limit, now);
 
     /// <summary>Too slow to count on in an election, which takes three syncs in a row. An idle disk goes by its last.</summary>
-    public bool IsSlow(MonotonicTime now) =>
-        _wasSlow || _timer.HasRunFor(times.Election, now) || _test.HasRunFor(times.Election, now);
+    public bool IsSlow(MonotonicTime now) => _wasSlow || IsLate(now);
+
+    /// <summary>The sync that is under way is that slow.</summary>
+    public bool IsLate(MonotonicTime now) => _timer.HasRunFor(times.Election, now) || _test.HasRunFor(times.Election, now);
 }

@@ -13,7 +13,8 @@ public sealed class QuorumGuardTests
         ConfiguredNode[] nodes = [new(new NodeId(1), "n1"), new(new NodeId(2), "n2"), new(new NodeId(3), "n3")];
         MembershipOptions options = new() { Self = new NodeId(1), Nodes = nodes, Nonce = 1, BootId = "b" };
         ClusterState state = new(nodes);
-        _guard = new QuorumGuard(new DutyLog(options.Self, _log), new SettingsInForce(options, state), state);
+        (DutyLog log, SettingsInForce settings) = (new DutyLog(options.Self, _log), new SettingsInForce(options, state));
+        _guard = new QuorumGuard(log, settings, state, new LogStallWatch(options.Self, settings, state, log, default));
         _log.Lead(s_start);
         _log.Tick(s_start);
     }

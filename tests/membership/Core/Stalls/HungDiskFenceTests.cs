@@ -41,6 +41,23 @@ public sealed class HungDiskFenceTests
         Assert.Equal("superseded", held.Result);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void No_running_voter_is_switched_off_while_the_majority_needs_a_hung_disk(bool isOfLeader)
+    {
+        var rig = new FencingRig(size: 3, watchdogs: false);
+        (Machine hung, Machine target) = (isOfLeader ? rig.Cluster.Leader : rig.Cluster.Followers[0], rig.Cluster.Followers[1]);
+        hung.HangDisk();
+        FenceOpen open = new() { Node = target.Id.Value, Kind = FenceKind.Reboot, Reason = "test", Requester = "ann" };
+        rig.Submit(new Command { FenceOpen = open });
+        rig.Run(10);
+
+        Assert.Empty(rig.Orders);
+        hung.SyncTime = TimeSpan.Zero;
+        rig.RunUntil(() => rig.Orders.Count > 0);
+    }
+
     private void HangAndExpel()
     {
         Join(_cluster.Leader);
