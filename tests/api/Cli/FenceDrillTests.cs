@@ -35,6 +35,18 @@ public sealed class FenceDrillTests
     }
 
     [Fact]
+    public async Task The_command_ends_with_the_cause_when_the_cluster_cannot_even_time_the_drill_out()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(WithDeviceAtLevel2());
+        api.Cluster.OnDrillRead = _ => (api.Cluster.Quorate, api.Cluster.Leader) = (false, null);
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(1, await terminal.RunAsync("fence", "n2", "--drill", "--boot-timeout", "1", "--yes"));
+
+        Assert.Contains("waits, because n1 has no quorum", terminal.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failed_drill_exits_with_1_and_names_phase_cause_and_remedy()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(WithDeviceAtLevel2());

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
@@ -72,12 +73,14 @@ internal sealed class FenceDrillCommand(CliConsole console)
             key,
             cancellation).ConfigureAwait(false);
         await console.Error.WriteLineAsync($"Drill {drill.Id} of {drill.Node}, level {drill.Level}:").ConfigureAwait(false);
-        TimeSpan maxSilence = TimeSpan.FromSeconds(request.BootTimeoutSeconds ?? DefaultBootSeconds) + s_silenceMargin;
+        TimeSpan boot = TimeSpan.FromSeconds(request.BootTimeoutSeconds ?? DefaultBootSeconds);
+        Stopwatch idle = Stopwatch.StartNew();
         for (int shown = 0; ;)
         {
             for (; shown < drill.Steps.Count; shown++)
             {
                 await console.Error.WriteLineAsync($"  {Words.Safe(drill.Steps[shown].Text)}").ConfigureAwait(false);
+                idle.Restart();
             }
 
             if (drill.State != FenceDrillState.Running)
@@ -86,7 +89,27 @@ internal sealed class FenceDrillCommand(CliConsole console)
                 return drill.State == FenceDrillState.Passed ? ExitCode.Ok : ExitCode.Refused;
             }
 
-            (drill, text) = await ReadAsync(api, drill, maxSilence, cancellation).ConfigureAwait(false);
+            if (idle.Elapsed > boot)
+            {
+                await ThrowIfStuckAsync(api, drill, cancellation).ConfigureAwait(false);
+                idle.Restart();
+            }
+
+            (drill, text) = await ReadAsync(api, drill, boot + s_silenceMargin, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Even the timeout of a drill needs a commit.</summary>
+    private static async Task ThrowIfStuckAsync(ApiClient api, FenceDrillDocument drill, CancellationToken cancellation)
+    {
+        (ClusterDocument cluster, _) =
+            await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
+        if (cluster.Attention.FirstOrDefault(item => item.Cause is AttentionCauses.NoQuorum or AttentionCauses.CommitsStopped)
+            is { } cause)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"Drill {drill.Id} waits, because {cause.Problem}. If {drill.Node} is off, switch it on; see clusterctl status.");
         }
     }
 
