@@ -20,10 +20,9 @@ internal sealed class SummaryRules(StateContext context, NodeTable nodes, GroupT
         && group.Members.All(each => each.Member.Node != node.Id || each.Summary.Length > 0)
         && InterimRules.AreTakenBy(group);
 
-    /// <summary>Whether the group's other members need a summary to go on without the node.</summary>
+    /// <summary>Whether other members, also ones that restart or join later, need a summary to go on without the node.</summary>
     public static bool IsNeededOf(NodeRecord node, GroupRecord group) =>
         (group.MemberMap.HasAnyOn(node.Id) || group.DepartedMap.HasAnyOn(node.Id))
-        && group.Members.Any(each => each.Member.Node != node.Id)
         && InterimRules.AreTakenBy(group);
 
     public CommandOutcome Record(GroupSummarize given)
