@@ -88,10 +88,20 @@ public sealed class DrillStewardTests
     }
 
     [Fact]
-    public void An_operation_that_is_held_back_times_out()
+    public void An_operation_that_is_held_back_for_the_quorum_ends_the_drill()
     {
         _cluster.Driver.Log.Silent.Add(new NodeId(2));
         _cluster.Driver.Commit(new Command { DrillOpen = DrillBench.Request() });
+        RunUntil(() => Drill.Result == DrillResult.DrillFailed);
+
+        Assert.StartsWith("fencing n3 would now cost the quorum", Drill.Cause, StringComparison.Ordinal);
+        Assert.Empty(_cluster.Operation.Attempts);
+    }
+
+    [Fact]
+    public void A_level_that_never_reports_times_out()
+    {
+        RunToAttempt(level: 1);
         RunUntil(() => Drill.Result == DrillResult.DrillFailed);
 
         Assert.Equal(DrillPhase.DrillFencing, Drill.Phase);
