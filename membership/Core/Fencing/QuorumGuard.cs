@@ -16,7 +16,7 @@ internal sealed class QuorumGuard(DutyLog log, SettingsInForce settings, Cluster
     /// <summary>
     /// Whether a majority of votes answers this leader without the target's. While the leader is confirmed and nothing is at work, that is so for every
     /// target that does not answer: a dead node is never kept waiting. For one that answers, nodes that were taken off the list do not count, this leader's own neither: who removed
-    /// them is about to switch them off. Nor does a voter whose disk has not stored the operation: it could not commit the result.
+    /// them is about to switch them off. Nor does a voter whose disk has not stored the operation: it could commit no result.
     /// </summary>
     public bool Allows(NodeId target, MonotonicTime now, OperationId operation = default)
     {

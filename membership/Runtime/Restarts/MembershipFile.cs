@@ -104,6 +104,12 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
             });
             Save();
         }
+
+        // Only this file tells the next daemon how long the member's locks stay in use after its exit (S3).
+        if (stay.GraceAfterExit > TimeSpan.Zero)
+        {
+            Volatile.Read(ref _written).Wait();
+        }
     }
 
     /// <summary>The member has left, but is not out of its group before its holders have let go.</summary>
