@@ -52,6 +52,7 @@ public sealed class MatrixTests
     [InlineData("three/drill/hung-disk/bystander-of-leader/before/permanent", "41")]
     [InlineData("three/devices/cut/worked/before/permanent", "41")]
     [InlineData("two-and-arbiter/silent-maintenance/lockd-death/leader/start/passing", "41")]
+    [InlineData("five/reboot/blackout/bystander/before/permanent", "41")]
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 

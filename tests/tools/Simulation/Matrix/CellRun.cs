@@ -170,7 +170,7 @@ internal sealed class CellRun
         return new MachineObservation(machine.Name)
         {
             IsArbiter = machine.IsArbiter,
-            Fault = isTarget ? _cell.Fault : FaultKind.None,
+            Fault = isTarget || (isWorked && work.RebootsBeforeRejoin) ? _cell.Fault : FaultKind.None,
             FaultLasts = isTarget && fault.Lasts,
             IsOn = machine.IsOn,
             IsStopped = work.KeepsStopped(machine),

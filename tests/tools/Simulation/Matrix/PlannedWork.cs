@@ -34,6 +34,9 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     /// <summary>The device was redefined while it was fencing its node.</summary>
     public bool HasOvertakenFence { get; private set; }
 
+    /// <summary>The node has not been back since the blackout, so to the others it is still a machine that failed.</summary>
+    public bool RebootsBeforeRejoin { get; private set; }
+
     public string? FalseAnswer => _falseAnswer ??=
         IsShutdownReported && world.Members.FirstOrDefault(each => each.Units is { Supervisor.RunsService: true }) is { } busy
             ? $"the shutdown has succeeded, but the service runs on {busy.Name}"
@@ -223,6 +226,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
             return false;
         }
 
+        RebootsBeforeRejoin = cell.Fault == FaultKind.Blackout && terminal.State.FindNode(worked.Id)!.BootId != worked.BootId;
         worked.PowerOff("it reboots");
         worked.PowerIntoFirmware();
         At(Phase.Middle);
