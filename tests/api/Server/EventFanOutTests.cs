@@ -101,7 +101,8 @@ public sealed class EventFanOutTests(ITestOutputHelper output)
     public async Task An_event_is_encoded_once_for_all_streams()
     {
         var cluster = new FakeCluster();
-        await using var hub = new EventHub(cluster, ApiFixture.ShortLimits, NullLogger<EventHub>.Instance);
+        var limits = ApiFixture.ShortLimits with { KeepAlive = TimeSpan.FromHours(1) };
+        await using var hub = new EventHub(cluster, limits, NullLogger<EventHub>.Instance);
         EventSubscriber[] two = [new(EventPosition.Start, () => { }), new(EventPosition.Start, () => { })];
         var frames = new List<ReadOnlyMemory<byte>>();
         foreach (EventSubscriber each in two)
