@@ -59,6 +59,10 @@ case "$1 $2 $3" in
       kill -KILL -- "-$group" 2>/dev/null
     fi ;;
   "set power 1"*)
+    # Killed processes take a moment to end, and must not pass for a machine that is on already.
+    if [ "$(tail -n 1 "$here/power.done" 2>/dev/null)" = off ]; then
+      for _ in {1..100}; do alive || break; sleep 0.05; done
+    fi
     if ! alive; then
       echo on >>"$here/power.done"
       rm -f "$here/pgid"
