@@ -192,6 +192,36 @@ public sealed partial class SupervisorTests
         Assert.True(_world.Until(() => _world.IsRunning));
     }
 
+    [Theory]
+    [InlineData("restart", "n1")]
+    [InlineData("move", "n2")]
+    [InlineData("carrier", "n2")]
+    public void It_is_not_stopped_for_a_start_that_would_wait_for_another_nodes_probe(string cause, string node)
+    {
+        Begin(new ServiceSpec());
+        _world.Unmanage(true);
+        _world.Run(2000);
+        _world.Machines[2].SlowMs = 15_000;
+        _world.Unmanage(false);
+        AssertRunsOn("n1");
+
+        N1.LacksCarrier = cause == "carrier";
+        if (cause == "restart")
+        {
+            _world.Restart();
+        }
+        else if (cause == "move")
+        {
+            _world.Start("n2");
+        }
+
+        _world.Run(15_000);
+
+        Assert.Empty(_world.Actions);
+        Assert.True(_world.Until(() => _world.Actions.Count > 0));
+        AssertRunsOn(node);
+    }
+
     [Fact]
     public void A_new_interval_counts_at_once_and_undoes_no_move()
     {
