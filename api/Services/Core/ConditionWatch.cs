@@ -86,7 +86,7 @@ internal sealed class ConditionWatch(SupervisorMutations mutations)
 
     private bool HasOffer(ServiceDocument service, Surroundings here) =>
         _unmetSince is not null && service.Definition.Unmanaged != true
-        && ServicePlacement.CopyBeside(service, here.Host.Name) is null
+        && ServicePlacement.IsAlone(here.List, service, here.Host.Name)
         && ServicePlacement.Candidates(here.List, service)
             .Exists(node => ServicePlacement.ReportOf(service, node)?.Condition.Offer == _unmetSince);
 

@@ -69,7 +69,7 @@ public static class ServicePlacement
         }
 
         // While a copy may run elsewhere, no node could start it again.
-        return CopyBeside(service, holder) is null
+        return IsAlone(list, service, holder)
             && Candidates(list, service).FirstOrDefault() is { } best
             && (best == PendingMove(service)
                 || (definition.Spec.Failback == true && Preference(service, best) < Preference(service, holder)
@@ -88,6 +88,10 @@ public static class ServicePlacement
     public static string? CopyBeside(ServiceDocument service, string? node) => service.Reports
         .FirstOrDefault(report => report.Node != node && report is { Current: true, Condition.Phase: not ServicePhase.Stopped })
         ?.Node;
+
+    /// <summary>Whether all nodes have looked for a copy, and none but the holder may have one.</summary>
+    public static bool IsAlone(ServiceList list, ServiceDocument service, string holder) =>
+        Unchecked(list, service) is null && CopyBeside(service, holder) is null;
 
     private static string? Unchecked(
         ServiceList list, ServiceDocument service, SortedDictionary<string, ServiceReportDocument> reports) =>

@@ -83,8 +83,7 @@ internal sealed partial class ServiceRunner
             return;
         }
 
-        bool isAlone = ServicePlacement.Unchecked(here.List, service) is null
-            && ServicePlacement.CopyBeside(service, here.Host.Name) is null;
+        bool isAlone = ServicePlacement.IsAlone(here.List, service, here.Host.Name);
         if (Mutants.IsOn(mutations, SupervisorMutations.StartAddedUnprobed))
         {
             isAlone = true;

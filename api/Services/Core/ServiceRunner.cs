@@ -231,10 +231,11 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             return null;
         }
 
-        bool isToRun = holds && isWanted && !IsCutOff(service.Definition.Spec, here) && !OwesRestart(service);
-        if (isToRun && _heldRound < _revision && chain.Healthy < chain.Count)
+        // Nothing may start before the other nodes have probed, so nothing is stopped to make way for a start.
+        bool awaitsProbes = _heldRound < _revision;
+        bool isToRun = holds && isWanted && !IsCutOff(service.Definition.Spec, here) && (awaitsProbes || !OwesRestart(service));
+        if (isToRun && awaitsProbes && chain.Healthy < chain.Count)
         {
-            // Nothing may start before the other nodes have probed, so nothing is stopped to make way for a start.
             return null;
         }
 
