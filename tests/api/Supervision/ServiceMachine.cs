@@ -56,6 +56,9 @@ internal sealed class ServiceMachine(uint id)
 
     public StopWitness Stops { get; set; } = new();
 
+    /// <summary>Its supervisor also holds a second service, whose actions never end.</summary>
+    public bool HoldsSlowService { get; set; }
+
     public bool LacksCarrier { get; set; }
 
     public bool LacksCondition { get; set; }

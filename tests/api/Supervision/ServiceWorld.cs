@@ -136,7 +136,9 @@ internal sealed class ServiceWorld
     private bool Reaches(ServiceMachine machine) =>
         machine.IsOn && Now >= Math.Max(NoQuorumUntil, Math.Max(machine.CutUntil, machine.PausedUntil));
 
-    private ServiceList ViewOf(ServiceMachine machine) => View with { AnsweredBy = machine.Name };
+    private ServiceList ViewOf(ServiceMachine machine) => machine.HoldsSlowService
+        ? View with { AnsweredBy = machine.Name, Services = [Web, Web with { Name = "slow", Node = machine.Name }] }
+        : View with { AnsweredBy = machine.Name };
 
     private void PowerOn(ServiceMachine machine)
     {
@@ -209,7 +211,7 @@ internal sealed class ServiceWorld
         }
 
         SupervisorEffects effects = core.Advance(Time, hasLease);
-        effects.Orders.ForEach(order => Act(machine, core, order));
+        effects.Orders.FindAll(order => order.Service == "web").ForEach(order => Act(machine, core, order));
         effects.Conditions.ForEach(
             order => core.Checked(order, !(order.Address is null ? machine.LacksCondition : machine.LacksCarrier)));
         effects.Reports.ForEach(report => Send(machine, core, report.Request));

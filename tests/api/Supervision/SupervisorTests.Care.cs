@@ -223,6 +223,22 @@ public sealed partial class SupervisorTests
     }
 
     [Fact]
+    public void It_does_not_fail_back_to_a_node_that_is_still_stopping_another_service()
+    {
+        Begin(new ServiceSpec { Prefer = ["n1"], Failback = true });
+        N1.HoldsSlowService = true;
+
+        N1.Core!.Leave();
+
+        AssertRunsOn("n2");
+        _world.Run(10_000);
+        Assert.Equal("n1 stop db, n1 stop ip, n2 start ip, n2 start db", TakeActions());
+        N1.HoldsSlowService = false;
+        _world.Kill(N1, 100);
+        AssertRunsOn("n1");
+    }
+
+    [Fact]
     public void A_new_interval_counts_at_once_and_undoes_no_move()
     {
         var policies = new ServiceSpec { Prefer = ["n1"], Failback = true, CheckEveryMs = 86_400_000 };
