@@ -47,6 +47,9 @@ public sealed record ServiceCondition
     /// <summary>True for 30 s after a carrier or a pinged host has returned; absent otherwise.</summary>
     public bool? Settling { get; init; }
 
+    /// <summary>True once a supervisor that holds another service stops for good; absent otherwise.</summary>
+    public bool? Leaving { get; init; }
+
     /// <summary>The log index since which the holder lacks a condition or a carrier.</summary>
     public ulong? UnmetSince { get; init; }
 

@@ -100,7 +100,8 @@ public static class ServicePlacement
     private static string? Objection(ServiceDocument service, ServiceHostDocument host, ServiceReportDocument? report) =>
         HasFailed(service, report) ? $"has failed ({report!.Condition.Problem})"
         : host.Unavailable ?? (!HasChecked(service, report) ? "has not checked for a running copy yet"
-            : report!.Condition.Unmet is null ? null : Lack(report.Condition));
+            : report!.Condition.Leaving == true ? "is stopping its services"
+            : report.Condition.Unmet is null ? null : Lack(report.Condition));
 
     private static bool HasChecked(ServiceDocument service, ServiceReportDocument? report) =>
         report is { Current: true } && report.Condition.Revision == service.Definition.Revision;

@@ -36,6 +36,9 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
     private bool _isOwnCopy;
     private bool _runsEverywhere;
 
+    // Whether the supervisor stops for good, but has had to stay in its group for another service.
+    private bool _isLingering;
+
     private bool _hasPassedChecks;
     private int _nextCheck;
     private MonotonicTime? _freeSince;
@@ -70,6 +73,8 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         bool holds = service.Node == here.Host.Name;
         ServiceCondition? reported = ServicePlacement.ReportOf(service, here.Host.Name)?.Condition;
         _isConfirmed &= holds;
+        _isLingering |= here.IsLeaving
+            && here.List.Services.Any(other => other.Node == here.Host.Name && other.Name != service.Name);
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
         _failures.Follow(service.Definition, reported, here.Now);
         Conditions.Advance(service, here, effects);
@@ -341,6 +346,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             Degraded = phase == ServicePhase.Running && chain.IsDegraded && !here.HasOlderDaemon ? true : null,
             Retrying = keeps && _failures.IsTrying ? true : null,
             Restarted = keeps && _restarted > 0 ? _restarted : null,
+            Leaving = _isLingering && !here.HasOlderDaemon ? true : null,
         };
         condition = Conditions.AddTo(condition, here.Now);
 
