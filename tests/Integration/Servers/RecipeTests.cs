@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Api.Contract;
 using Cluster.Integration.Tests.Setup;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
@@ -74,6 +75,9 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
             Server client = cluster.N3;
             await cluster.Room.RunAsync($"cp '{RepositoryLayout.Root}/tests/Integration/Servers/nfs-writer.py' host/");
             await Task.WhenAll(cluster.N1.RunAsync($"{Blocks[2]}sync"), cluster.N2.RunAsync(Blocks[2]));
+
+            // The grace period begins before the address is up, and the client may pause 45 s between its tries.
+            await cluster.OnAllAsync(@"printf '[nfsd]\ngrace-time=180\n' >> /etc/nfs.conf; sync");
             await cluster.N1.RunAsync(Blocks[3].With("wwn-0x5000c500a1b2c3d5", "virtio-lvm"));
             await ApplyAsync(cluster, 2);
             await client.RunAsync($"""
@@ -87,11 +91,15 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
 
             cluster.N1.Power.Hang();
             await cluster.N1.NextBootAsync();
+
+            // sshd answers long before the daemon, and polling takes CPU time from the boot.
+            await cluster.N1.RunAsync("timeout 200 systemctl is-system-running --wait || systemctl --failed");
             await ExpectWritesAsync(client);
             await cluster.HealthyAsync();
             Assert.Same(cluster.N2, await HolderAsync(cluster, Address));
 
             await cluster.ConsentAsync();
+            await RunningAsync(cluster);
             await client.RunAsync($"clusterctl service move nfs n1 {Wait}");
             await ExpectWritesAsync(client);
 
@@ -114,8 +122,17 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
         await cluster.ConsentAsync();
 
         await cluster.N3.RunAsync("cat > recipe.yaml; await command clusterctl service apply -f recipe.yaml", answer: file);
-        await cluster.N3.RunAsync($"clusterctl service apply -f recipe.yaml {Wait}");
+        await RunningAsync(cluster);
     }
+
+    /// <summary>A move to a node is refused until that node has probed the service in its current boot.</summary>
+    private static Task<ServiceList> RunningAsync(ServerCluster cluster) =>
+        cluster.N3.ServicesAsync("the service to run, and n1 to have probed it", list =>
+        {
+            Assert.DoesNotContain(list.Services, each => each.State == ServiceState.Failed);
+            return list.Services is [{ State: ServiceState.Running } service]
+                && service.Reports.Any(report => report is { Node: "n1", Current: true });
+        });
 
     private static Task<string> RemoveAsync(ServerCluster cluster, string name) =>
         cluster.N3.RunAsync($"clusterctl service stop {name} {Wait}; clusterctl service remove {name}");
