@@ -14,10 +14,30 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
     private const string Wait = "--wait --timeout 270";
     private const string Writer = $"python3 {ServerRoom.HostFolder}/nfs-writer.py";
 
+    /// <summary>It does not touch the client's mount, which may hang.</summary>
+    private const string Diagnosis = """
+        exec 2>&1
+        set -x
+        cat /proc/loadavg
+        ip -brief address
+        ip neighbour
+        ss -tano
+        ps -eo pid,stat,etimes,time,args | grep -v "]$"
+        grep nfs /proc/mounts
+        dmesg | grep -iE "nfs|rpc|ext4|device-mapper|out of memory" | tail -n 30
+        tail -n 12 /run/acknowledged /var/log/nginx/error.log /var/lib/nfs/etab /proc/fs/nfsd/{v4_end_grace,clients/*/info}
+        tail -n 20 /run/cluster-services/*.{start,output}
+        journalctl --no-hostname --lines=120 -u "nfs*" -u "rpc*" -u proc-fs-nfsd.mount -u haproxy -u nginx -u shop -u writer
+        systemctl --failed
+        systemctl list-jobs
+        ls -lR /srv/nfs
+        lvs --foreign -o +systemid
+        """;
+
     private static string[] Blocks => ManualPage.Commands(Page);
 
     [Fact]
-    public Task An_address_leaves_a_node_whose_HAProxy_has_stopped() => servers.RunServicesAsync(async cluster =>
+    public Task An_address_leaves_a_node_whose_HAProxy_has_stopped() => RunAsync(async cluster =>
     {
         const string Address = "10.0.0.110";
         await cluster.N3.RunAsync("""
@@ -42,7 +62,7 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
     });
 
     [Fact]
-    public Task Nginx_is_restarted_and_moves_with_its_address() => servers.RunServicesAsync(async cluster =>
+    public Task Nginx_is_restarted_and_moves_with_its_address() => RunAsync(async cluster =>
     {
         const string Address = "10.0.0.111";
 
@@ -67,7 +87,7 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
     });
 
     [Fact]
-    public Task An_NFS_client_loses_no_acknowledged_byte_in_a_failover_and_a_move() => servers.RunServicesAsync(
+    public Task An_NFS_client_loses_no_acknowledged_byte_in_a_failover_and_a_move() => RunAsync(
         async cluster =>
         {
             const string Address = "10.0.0.112";
@@ -113,6 +133,23 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
         },
         fenced: "n1");
 
+    private Task RunAsync(Func<ServerCluster, Task> test, params IEnumerable<string> fenced) => servers.RunServicesAsync(
+        async cluster =>
+        {
+            try
+            {
+                await test(cluster);
+            }
+            catch
+            {
+                ProcessResult[] results = await Task.WhenAll(cluster.Room.Servers.Select(server =>
+                    cluster.Room.TryRunAsync($"echo --- {server.Name}; timeout 90 ssh root@{server.Name} '{Diagnosis}'")));
+                cluster.Room.Log(string.Concat(results.Select(result => result.Output + result.Error)));
+                throw;
+            }
+        },
+        fenced);
+
     private static async Task ApplyAsync(ServerCluster cluster, int recipe)
     {
         // An emulated CPU may take longer than an agent advises, and longer to describe the agents than the command waits.
@@ -145,6 +182,7 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
         {
             ProcessResult result = await cluster.Room.TryRunAsync(
                 $"""timeout 10 bash -c 'exec 3<>/dev/tcp/{address}/80 && printf "GET / HTTP/1.0\r\n\r\n" >&3 && cat <&3'""");
+            cluster.Room.Log($"GET {address}: exit code {result.ExitCode}\n{result.Output}{result.Error}");
             return result.Output.EndsWith($"\r\n{text}\n", StringComparison.Ordinal);
         });
 
