@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import gc
+import inspect
 import itertools
 import os
 import sys
@@ -160,3 +161,15 @@ class InterruptionTests(unittest.TestCase):
             self.assertEqual([True, True], [self.there.is_busy("by hand"), self.there.is_busy("stacked")])
         scope.__exit__(None, None, None)
         self.there.take_and_release("by hand")
+
+    def test_an_acquired_lock_stays_held_if_a_profiler_keeps_a_frame_of_the_call(self):
+        frames = []
+        sys.setprofile(lambda frame, *_: frame.f_code.co_flags & inspect.CO_GENERATOR and frames.append(frame))
+        try:
+            held = self.here.locks.acquire("profiled")
+        finally:
+            sys.setprofile(None)
+        self.addCleanup(held.release)
+        self.assertTrue(frames)
+        self.assertTrue(self.there.is_busy("profiled"))
+        held.check()
