@@ -132,10 +132,12 @@ class Table:
             item = self.inbox[0]  # It stays there meanwhile, so that no later request overtakes it.
             if isinstance(item, Request):
                 self._settle(item)
-            elif (request := self.requests.get(item.number)) and item.is_freed():
+            elif not (request := self.requests.get(item.number)) or request.watch is not item:
+                pass  # A withdrawn watch still calls back if a profiler or a debugger has kept a frame that refers to it.
+            elif item.is_freed():
                 self.release(request)
                 self._settle(request)
-            elif request:
+            else:
                 self._watches.append(item)
             self.inbox.popleft()
 
