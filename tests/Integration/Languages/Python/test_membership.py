@@ -3,7 +3,9 @@
 import asyncio
 import http.server
 import os
+import signal
 import subprocess
+import threading
 import unittest
 
 import clusterd
@@ -70,3 +72,17 @@ class MembershipTests(unittest.TestCase):
             in_thread(server.handle_request)
             events = clusterd.Membership(f"http://127.0.0.1:{server.server_port}").events(after="1.1")
             self.assertRaisesRegex(clusterd.EventsMissedError, "trimmed", next, events)
+
+    def test_the_timeout_that_a_signal_handler_raises_is_passed_on(self):
+        class Interrupting(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
+
+        def interrupt(*_):
+            raise TimeoutError("time limit")
+
+        self.addCleanup(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, interrupt))
+        with http.server.HTTPServer(("127.0.0.1", 0), Interrupting) as server:
+            in_thread(server.handle_request)
+            events = clusterd.Membership(f"http://127.0.0.1:{server.server_port}", connect_timeout=0).events(after="1.1")
+            self.assertRaisesRegex(TimeoutError, "time limit", next, events)
