@@ -40,11 +40,14 @@ class Api:
     def get(self, path: str) -> Any:
         deadline = None
         while True:
+            began = time.monotonic()
             try:
                 with contextlib.closing(self._connect()) as connection:
                     connection.request("GET", self._prefix + path, headers=self._headers)
                     return self._document(connection.getresponse())
             except (OSError, http.client.HTTPException) as error:
+                if isinstance(error, TimeoutError) and not error.errno and time.monotonic() < began + _ANSWER_TIMEOUT_S - 1:
+                    raise  # It is too early for the timeout of the socket, so a signal handler has raised it.
                 deadline = self._tolerate(error, deadline)
             time.sleep(_PAUSE_S)
 
