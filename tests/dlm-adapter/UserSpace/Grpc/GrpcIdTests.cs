@@ -81,6 +81,34 @@ public sealed class GrpcIdTests
         call.Dispose();
     }
 
+    [Fact]
+    public async Task A_connection_beyond_the_users_share_can_unlock()
+    {
+        await using GrpcNode node = await StartAsync(
+            settings => settings with { MaxMemoryBytes = 16 * Server.ClientLimits.ConnectionBytes, UserSharePercent = 25 });
+        using var call = (await HoldAsync(node.Local(), "only")).Call;
+
+        await UnlockAsync(node.Local(), "only");
+
+        await Eventually.Ends(node.RivalAsync(), "the rival's grant");
+    }
+
+    [Fact]
+    public async Task A_connection_beyond_the_users_share_can_ask_to_resume()
+    {
+        await using GrpcNode node = await StartAsync(
+            settings => settings with { MaxMemoryBytes = 16 * Server.ClientLimits.ConnectionBytes, UserSharePercent = 25 });
+        var (call, welcome) = await HoldAsync(node.Local(), "only");
+        Resume unknown = new() { Member = welcome.Member, Session = welcome.Session + 1 };
+        Hello hello = new() { Version = 1, Space = "s", Resume = unknown };
+
+        using var session = node.Local().Session();
+        await session.RequestStream.WriteAsync(new ClientMessage { Hello = hello });
+
+        Assert.Contains("no such session", (await NextAsync(session.ResponseStream)).Refused.Reason, StringComparison.Ordinal);
+        call.Dispose();
+    }
+
     // The start of the SHA-256 of "abc". A lockd of another release finds this key in its predecessor's record.
     [Sample]
     [Fact]
