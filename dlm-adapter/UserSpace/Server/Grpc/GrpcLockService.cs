@@ -140,8 +140,22 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
             : throw Error(StatusCode.NotFound, $"session {request.Welcome.Session} has ended, and its locks are lost");
     }
 
-    private Task<GrpcCall> OpenAsync(ServerCallContext context, ClientMessage first, ulong key = 0) =>
-        calls.OpenAsync(callerOf(context.GetHttpContext()), first, key);
+    private Task<GrpcCall> OpenAsync(ServerCallContext context, ClientMessage first, ulong key = 0)
+    {
+        HttpContext http = context.GetHttpContext();
+        GrpcCaller caller = callerOf(http);
+        if (first.Hello is { } hello && http.Features.Get<ChannelShares.Excess>() is { IsAdmitted: false } excess)
+        {
+            if (hello.Resume is null || caller.RemoteName is not null)
+            {
+                throw Error(StatusCode.ResourceExhausted, excess.Reason);
+            }
+
+            excess.Admit();
+        }
+
+        return calls.OpenAsync(caller, first, key);
+    }
 
     private static async Task<ClientMessage> ReadGreetingAsync(IAsyncStreamReader<ClientMessage> requests)
     {

@@ -176,11 +176,6 @@ internal sealed class GrpcServer : IAsyncDisposable
     // By the connection, never by the request's scheme, which the client chooses.
     private GrpcCaller CallerOf(HttpContext context)
     {
-        if (context.Features.Get<ChannelShares.Excess>() is { } excess)
-        {
-            throw GrpcStatus.Error(StatusCode.ResourceExhausted, excess.Reason);
-        }
-
         if (context.Connection.LocalIpAddress is null)
         {
             return context.Features.Get<GrpcCaller>() ?? throw GrpcStatus.Error(
