@@ -126,18 +126,17 @@ internal sealed class ServedSpaces(
                 entry = Add(name);
             }
 
-            entry.User = entry.HasSessions ? entry.User ?? user : user ?? entry.User;
-            entry.BeginUse();
+            entry.BeginUse(user);
         }
 
         Task joining = entry.Joining;
         await joining.WaitAsync(ClientTimeout, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (entry.Joining.IsCompletedSuccessfully)
         {
-            return new SpaceUse(entry);
+            return new SpaceUse(entry, user);
         }
 
-        entry.EndUse();
+        entry.EndUse(user);
         return entry.Joining.Exception?.InnerException is { } failure
             ? new SpaceUse($"lockd can't join lock space '{name}': {failure.Message}")
             : new SpaceUse(

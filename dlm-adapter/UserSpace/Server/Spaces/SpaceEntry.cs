@@ -8,6 +8,10 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
     // New clients of all lock spaces wait while one is examined, so one that is busy for longer counts as used.
     private const int GateTimeoutMs = 50;
 
+    // No other lock is taken under it.
+    private readonly Lock _gate = new();
+    private readonly Dictionary<ClientUser, int> _sessions = [];
+    private ClientUser? _opener;
     private int _uses;
     private long _usedAtMs = Environment.TickCount64;
 
@@ -27,8 +31,17 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
     /// <summary>Takes an expelled member out of its group while lockd goes on; null for any other.</summary>
     public Task? Expulsion { get; set; }
 
-    /// <summary>Whose share it counts against while it is in use: the user that came when it had no session.</summary>
-    public ClientUser? User { get; set; }
+    /// <summary>Whose share it counts against while it is in use: its first user, unless only others have sessions.</summary>
+    public ClientUser? User
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _sessions.Count == 0 || _sessions.ContainsKey(_opener!) ? _opener : _sessions.Keys.First();
+            }
+        }
+    }
 
     public bool HasSessions => Volatile.Read(ref _uses) != 0;
 
@@ -46,11 +59,32 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
 
     public void Touch() => Volatile.Write(ref _usedAtMs, Environment.TickCount64);
 
-    public void BeginUse() => Interlocked.Increment(ref _uses);
-
-    /// <summary>Takes no lock, so it may be called under a lock space's gate.</summary>
-    public void EndUse()
+    public void BeginUse(ClientUser? user)
     {
+        if (user is not null)
+        {
+            bool hasLocks = Joining.IsCompletedSuccessfully && Joining.Result.Host.LockCount > 0;
+            lock (_gate)
+            {
+                _opener = _sessions.Count > 0 || hasLocks ? _opener ?? user : user;
+                _sessions[user] = _sessions.GetValueOrDefault(user) + 1;
+            }
+        }
+
+        Interlocked.Increment(ref _uses);
+    }
+
+    /// <summary>May be called under a lock space's gate.</summary>
+    public void EndUse(ClientUser? user)
+    {
+        lock (_gate)
+        {
+            if (user is not null && --_sessions[user] == 0)
+            {
+                _sessions.Remove(user);
+            }
+        }
+
         Touch();
         Interlocked.Decrement(ref _uses);
     }
