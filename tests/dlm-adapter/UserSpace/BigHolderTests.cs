@@ -55,6 +55,37 @@ public sealed class BigHolderTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_adoption_during_its_close_finds_a_lock_of_the_last_slice()
+    {
+        const int Count = Slices * LockSpaceHost.SliceSize;
+        Lockd lockd = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        LockdClient holder = await _lockds.ConnectAsync(0, "s");
+        foreach (int[] some in Enumerable.Range(0, Count).Chunk(LockSpaceHost.SliceSize))
+        {
+            await Task.WhenAll(
+                some.Select(each => holder.LockAsync($"r{each}", LockMode.EX, new() { Flags = LockFlags.Persistent }).AsTask()));
+        }
+
+        FencingToken former = (await holder.LockAsync("last", LockMode.EX, new() { Flags = LockFlags.Persistent })).Token;
+        LockdClient heir = await _lockds.ConnectAsync(0, "s");
+        await heir.LockAsync("registered", LockMode.EX);
+        LockSpaceHost host = lockd.Hosts.Single();
+        TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (host.Gate)
+        {
+            host.Users.Orphans.Changed += () => begun.TrySetResult();
+        }
+
+        Task closed = holder.DisposeAsync().AsTask();
+        await Eventually.Ends(begun.Task, "the first orphan");
+        FencingToken adopted = (await Eventually.Ends(
+            heir.LockAsync("last", LockMode.EX, new() { Flags = LockFlags.Orphan }).AsTask(), "the adoption")).Token;
+
+        Assert.True(former < adopted);
+        await Eventually.Ends(closed, "the close");
+    }
+
+    [Fact]
     public async Task Its_locks_outlast_a_join_and_the_gate_opens_during_their_release()
     {
         Lockd first = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
