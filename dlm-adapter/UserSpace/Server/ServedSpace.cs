@@ -16,6 +16,9 @@ internal sealed record ServedSpace(LockSpaceHost Host, HolderTickets Holders)
     /// <summary>Under the space's gate.</summary>
     public List<LostLocks> Lost { get; } = [];
 
+    /// <summary>Ends when the sessions that are closing now have left all their orphans. Set under the space's gate.</summary>
+    public Task Orphaning { get; set; } = Task.CompletedTask;
+
     /// <summary>Set before a member that holds nothing leaves.</summary>
     public bool IsLeftUnused { get; set; }
 }

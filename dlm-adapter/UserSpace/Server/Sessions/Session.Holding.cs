@@ -60,6 +60,11 @@ internal sealed partial class Session
             await Task.WhenAny(grace, Ending).ConfigureAwait(false);
         }
 
+        if (((LockFlags)request.Flags & LockFlags.Orphan) != 0 && space.Orphaning is { IsCompleted: false } orphaning)
+        {
+            await Task.WhenAny(orphaning, Ending).ConfigureAwait(false);
+        }
+
         while (!TryTake(request))
         {
             // What follows reads /proc and calls the daemon: not under the gate, nor on the loop.

@@ -79,6 +79,24 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     /// <returns>How many became orphans.</returns>
     public int ReleaseAll()
     {
+        TaskCompletionSource orphaned = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (Space.Gate)
+        {
+            space.Orphaning = Task.WhenAll(space.Orphaning, orphaned.Task);
+        }
+
+        try
+        {
+            return ReleaseInSlices(orphaned);
+        }
+        finally
+        {
+            orphaned.TrySetResult();
+        }
+    }
+
+    private int ReleaseInSlices(TaskCompletionSource orphaned)
+    {
         int orphans = 0;
         int next = 0;
         SessionLock[] persistent = [.. _locks.Select(each => each.Value).Where(each => each.IsPersistent).Reverse()];
@@ -119,6 +137,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             if (next == persistent.Length)
             {
                 Space.Users.Orphans.StopExpecting(persistent);
+                orphaned.TrySetResult();
                 Array.ForEach([.. _locks.Take(room).Select(each => each.Value)], Release);
             }
         }
