@@ -55,6 +55,40 @@ public sealed class HookDeliveryTests : IDisposable
     }
 
     [Fact]
+    public void A_hook_whose_name_ends_in_new_keeps_its_own_position()
+    {
+        var first = new Hook("any/a", "", "any");
+        var second = new Hook("any/a.new", "", "any");
+
+        Positions.Write(second, new EventPosition(2, 1));
+        Positions.Write(first, new EventPosition(1, 1));
+
+        Assert.Equal("1.1 2.1", $"{Positions.Read(first)} {Positions.Read(second)}");
+    }
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("1.x\n", 1)]
+    [InlineData(null, 0)]
+    public async Task A_damaged_position_is_logged_once_and_a_missing_one_is_not(string? content, int warnings)
+    {
+        Hook hook = Install("node-down");
+        Positions.Forget(hook);
+        if (content is not null)
+        {
+            await File.WriteAllTextAsync(Positions.PathOf(hook), content);
+        }
+
+        _cluster.EmitDown(1);
+        await RunUntilAsync(hook, 1);
+        _cluster.EmitDown(2);
+        await RunUntilAsync(hook, 2);
+
+        Assert.Equal(["2.1"], Delivered);
+        Assert.Equal(warnings, _log.All.Count(line => line.Contains("missed events up to 1.1", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task A_hook_whose_folder_was_missing_gets_the_events_of_that_time()
     {
         Hook hook = Install("node-down");
