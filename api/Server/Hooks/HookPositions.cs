@@ -1,3 +1,4 @@
+using System.Text;
 using Cluster.Linux;
 using Cluster.Membership;
 
@@ -26,7 +27,16 @@ internal sealed class HookPositions(string directory)
     public void Write(Hook hook, EventPosition position)
     {
         Directory.CreateDirectory(directory);
-        AtomicFile.Write(PathOf(hook), $"{position}\n", Durability.ContentSynced);
+
+        // No name of a hook ends in a tilde, so this draft is never the position of another.
+        string draft = PathOf(hook) + "~";
+        using (var file = new FileStream(draft, FileMode.Create, FileAccess.Write, FileShare.None))
+        {
+            file.Write(Encoding.UTF8.GetBytes($"{position}\n"));
+            file.Flush(flushToDisk: true);
+        }
+
+        AtomicFile.Commit(draft, PathOf(hook), Durability.ContentSynced);
     }
 
     /// <summary>The hook is gone: one of the same name begins anew.</summary>

@@ -39,7 +39,7 @@ public sealed class HookDeliveryTests : IDisposable
     public async Task While_its_position_cannot_be_written_a_hook_runs_on_and_a_restart_repeats_those_events()
     {
         Hook hook = Install("node-down");
-        DirectoryInfo draft = Directory.CreateDirectory(Positions.PathOf(hook) + ".new");
+        DirectoryInfo draft = Directory.CreateDirectory(Positions.PathOf(hook) + "~");
         _cluster.EmitDown(1);
         _cluster.EmitDown(2);
         await using (Start())
