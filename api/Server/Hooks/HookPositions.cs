@@ -10,7 +10,7 @@ namespace Cluster.Api.Server.Hooks;
 /// </summary>
 internal sealed class HookPositions(string directory)
 {
-    /// <summary>Where a hook stands; null when it was never run here.</summary>
+    /// <summary>Where a hook stands; null when it was never run here, or its file is damaged.</summary>
     public EventPosition? Read(Hook hook)
     {
         try

@@ -102,7 +102,14 @@ internal sealed partial class HookQueue : IAsyncDisposable
         }
 
         _position = (await _cluster.ReadEventsAsync(EventPosition.Start, 0, _stop.Token).ConfigureAwait(false)).Last;
+        string path = _positions.PathOf(Hook);
+        bool wasDamaged = File.Exists(path);
         _positions.Write(Hook, _position);
+        if (wasDamaged)
+        {
+            // Starting over would have the hook act on failures that are long past.
+            LogTrouble(_log, Hook.Name, $"its position in {path} was damaged, so it may have missed events up to {_position}");
+        }
     }
 
     private async Task TakeAsync(ClusterEvent source)
