@@ -12,7 +12,7 @@ using Cluster.Runtime;
 using Cluster.Tests.KubernetesSimulator;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Cluster.Api.Cli.Tests;
+namespace Cluster.Api.Server.Tests.Workload;
 
 /// <summary>The survey and the releaser on the real node n1, which votes alone. The test speaks for the worker n2.</summary>
 public sealed class WorkloadLoopTests : IAsyncLifetime
