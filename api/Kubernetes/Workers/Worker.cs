@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.Cli.Http;
 using Cluster.Fencing.Kubernetes;
 
@@ -66,6 +67,10 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
     /// <summary>Runs the <see cref="StopHook"/>.</summary>
     public async Task DepartAsync(string socket, CancellationToken cancellation)
     {
+        // A first handshake parses these even with a CA file. On a slow worker that would use up the hook's limit.
+        using var roots = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
+        _ = roots.Certificates;
+
         using var own = new ApiClient(Endpoint.Parse($"unix:{socket}"), new Access(null, null, null));
         await new StopHook(kubernetes, installation, own, log).RunAsync(Stored, cancellation).ConfigureAwait(false);
     }
