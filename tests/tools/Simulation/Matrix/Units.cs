@@ -125,6 +125,11 @@ internal sealed class Units
     {
         ClusterNode core = daemon.Core;
         yield return (5, core.EndJoining);
+        if (core.Incarnation == Incarnation.None && !core.HasLeft)
+        {
+            yield break;
+        }
+
         daemon.IsLeaving = true;
         yield return (double.MaxValue, () => !WaitsForPeer() || !core.IsInGroup);
         yield return (core.Settings.Groups.KillAfter.TotalSeconds, () => !core.IsInGroup);
