@@ -53,9 +53,12 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
         _departedAt = hasDeparted ? _departedAt ?? now : null;
         GroupMemberRecord[] local = [.. groups.SelectMany(group => group.Members).Where(each => each.Member.Node == own.Id)];
         ulong newest = local.Select(each => each.Member.Id.Value).DefaultIfEmpty().Max();
-        MonotonicTime since = newest == _newest ? _since ?? now : now;
+
+        // A successor can't recover, and so can't publish, before that summary is committed.
+        bool awaitsFinal = now < _departedAt + s_finalSummary;
+        MonotonicTime since = newest == _newest && !awaitsFinal ? _since ?? now : now;
         (_since, _newest) = (since, newest);
-        return !(now < _departedAt + s_finalSummary)
+        return !awaitsFinal
             && local.All(each => each.Summary.Length > 0
                 || (each.Health is null && now > since + s_publishing)
                 || members.HasReported(each.Member.Id, since + s_publishing));

@@ -53,6 +53,8 @@ public sealed class MatrixTests
     [InlineData("three/devices/cut/worked/before/permanent", "41")]
     [InlineData("two-and-arbiter/silent-maintenance/lockd-death/leader/start/passing", "41")]
     [InlineData("five/reboot/blackout/bystander/before/permanent", "41")]
+    [InlineData("two/silent-maintenance/lockd-death/worked-leader/start/passing", "1")]
+    [InlineData("five/reboot/blackout/leader/before/permanent", "1")]
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 
