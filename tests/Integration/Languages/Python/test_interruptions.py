@@ -38,6 +38,7 @@ def run_until_step(step, job, action, skips):
             action()
         return trace
 
+    gc.disable()  # It would close the generators of earlier tests under the trace, and Python ignores exceptions there.
     sys.settrace(trace)
     try:
         job()
@@ -45,6 +46,7 @@ def run_until_step(step, job, action, skips):
         return place, error
     finally:
         sys.settrace(None)
+        gc.enable()
     assert not (place and action is interrupt), f"the exception of the {place} was swallowed"
     return place, None
 
