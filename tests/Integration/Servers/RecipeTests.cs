@@ -31,7 +31,7 @@ public sealed class RecipeTests(SharedServers servers) : IClassFixture<SharedSer
         systemctl --failed
         systemctl list-jobs
         ls -lR /srv/nfs
-        lvs --foreign -o +systemid
+        vgs --foreign -o +systemid
         """;
 
     private static string[] Blocks => ManualPage.Commands(Page);
