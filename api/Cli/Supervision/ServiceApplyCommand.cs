@@ -53,7 +53,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
         var request = new ServiceRequest { Who = CommonOptions.Who(result, _who, console), Force = result.GetValue(_force) };
         (bool isDry, bool isJson) = (result.GetValue(_dry), result.GetValue(common.Json));
         using ApiClient api = common.Connect(result, console);
-        api.Deadline = TimeSpan.FromSeconds(30);
+        api.Deadline = TimeSpan.FromSeconds(40);
 
         // All are tried first, so that a mistake in one changes none. A daemon that knows services knows dry runs.
         var answers = await PutAllAsync(api, services, request, "?dryRun=true", cancellation).ConfigureAwait(false);

@@ -64,8 +64,14 @@ internal static class ServiceCheck
         RefuseShared(name, spec, list, []);
         string question = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
         ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
-        ServiceReview?[] answers =
-            await Task.WhenAll(allowed.Select(host => AskAsync(host, question, cluster, cancellation))).ConfigureAwait(false);
+        IEnumerable<Task<ServiceReview?>> AskAll() => allowed.Select(host => AskAsync(host, question, cluster, cancellation));
+        ServiceReview?[] answers = await Task.WhenAll(AskAll()).ConfigureAwait(false);
+        if (answers.All(answer => answer is null))
+        {
+            // All nodes may be slow. Their reviews are still under way, whereas a later request would begin them again.
+            answers = await Task.WhenAll(AskAll()).ConfigureAwait(false);
+        }
+
         List<(string Node, ServiceReview Review)> reviews = [];
         List<string> warnings = [.. harms];
         foreach ((ServiceHostDocument host, ServiceReview? answer) in allowed.Zip(answers))

@@ -248,6 +248,19 @@ public sealed class ServiceCommandTests : IDisposable
         Assert.Equal(AttentionCauses.ServiceBlocked, Assert.Single(status.Attention, item => item.Subject == "web").Cause);
     }
 
+    [Theory]
+    [InlineData(9, "web would be created")]
+    [InlineData(10, "no supervisor has answered")]
+    public async Task Supervisors_get_more_time_while_none_has_answered(int timeouts, string answer)
+    {
+        _cluster.Supervise("n1");
+        var prompt = _cluster.OnInspect;
+        _cluster.OnInspect = (member, question) =>
+            timeouts-- > 0 ? throw new Runtime.Inspection.InspectionException("no answer within 2 s") : prompt(member, question);
+
+        Assert.Contains(answer, await ApplyKeysAsync("resources: [{ unit: a }]", "--dry-run"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_dry_run_names_a_copy_on_a_node_that_may_not_run_the_service()
     {
