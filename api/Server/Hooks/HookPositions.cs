@@ -29,14 +29,7 @@ internal sealed class HookPositions(string directory)
         Directory.CreateDirectory(directory);
 
         // No name of a hook ends in a tilde, so this draft is never the position of another.
-        string draft = PathOf(hook) + "~";
-        using (var file = new FileStream(draft, FileMode.Create, FileAccess.Write, FileShare.None))
-        {
-            file.Write(Encoding.UTF8.GetBytes($"{position}\n"));
-            file.Flush(flushToDisk: true);
-        }
-
-        AtomicFile.Commit(draft, PathOf(hook), Durability.ContentSynced);
+        AtomicFile.Write(PathOf(hook), Encoding.UTF8.GetBytes($"{position}\n"), Durability.ContentSynced, PathOf(hook) + "~");
     }
 
     /// <summary>The hook is gone: one of the same name begins anew.</summary>

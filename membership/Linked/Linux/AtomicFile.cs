@@ -27,9 +27,9 @@ internal static class AtomicFile
     public static void Write(string path, string text, Durability durability) =>
         Write(path, Encoding.UTF8.GetBytes(text), durability);
 
-    public static void Write(string path, byte[] content, Durability durability)
+    public static void Write(string path, byte[] content, Durability durability, string? draft = null)
     {
-        string draft = DraftOf(path);
+        draft ??= DraftOf(path);
         if (durability == Durability.Unsynced)
         {
             File.WriteAllBytes(draft, content);
