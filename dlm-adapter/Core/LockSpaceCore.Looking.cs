@@ -25,6 +25,9 @@ public sealed partial class LockSpaceCore
     /// <summary>Its locks, resources and directory entries. Any thread may read it, and it may lag.</summary>
     internal long EntryCount => (long)_requester.LockCount + _table.LockCount + _table.ResourceCount + _directory.Count;
 
+    /// <summary>How many releases wait for the end of a recovery or of a tree's move.</summary>
+    internal int KeptReleases => _requester.KeptReleases;
+
     /// <summary>How many of the resources mastered here have somebody waiting for them.</summary>
     public int ContendedCount => _table.ContendedCount;
 

@@ -19,6 +19,8 @@ internal sealed class Requester(
 
     public int LockCount => locks.Count;
 
+    public int KeptReleases => locks.KeptReleases.Count;
+
     /// <summary>True when a message can carry these flags.</summary>
     public static bool IsCarried(LockFlags flags) => (flags & ~Wire.BodyReader.CarriedFlags) == 0;
 

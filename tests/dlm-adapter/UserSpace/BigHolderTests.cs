@@ -7,7 +7,7 @@ namespace Cluster.Locks.UserSpace.Tests;
 /// <summary>A client with many more locks than one slice handles.</summary>
 public sealed class BigHolderTests : IAsyncDisposable
 {
-    private const int Slices = 40;
+    private const int Count = 40 * LockSpaceHost.SliceSize;
 
     private readonly SeveralLockds _lockds = new();
 
@@ -16,15 +16,9 @@ public sealed class BigHolderTests : IAsyncDisposable
     [Fact]
     public async Task Its_persistent_locks_become_orphans_in_slices_and_a_handover_in_between_would_find_all()
     {
-        const int Count = Slices * LockSpaceHost.SliceSize;
         Lockd lockd = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
         LockdClient holder = await _lockds.ConnectAsync(0, "s");
-        foreach (int[] some in Enumerable.Range(0, Count).Chunk(LockSpaceHost.SliceSize))
-        {
-            await Task.WhenAll(
-                some.Select(each => holder.LockAsync($"r{each}", LockMode.EX, new() { Flags = LockFlags.Persistent }).AsTask()));
-        }
-
+        await LockManyAsync(holder, LockMode.EX, LockFlags.Persistent);
         LockSpaceHost host = lockd.Hosts.Single();
         Dictionary<int, int> recordedByOrphans = [];
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -57,15 +51,9 @@ public sealed class BigHolderTests : IAsyncDisposable
     [Fact]
     public async Task An_adoption_during_its_close_finds_a_lock_of_the_last_slice()
     {
-        const int Count = Slices * LockSpaceHost.SliceSize;
         Lockd lockd = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
         LockdClient holder = await _lockds.ConnectAsync(0, "s");
-        foreach (int[] some in Enumerable.Range(0, Count).Chunk(LockSpaceHost.SliceSize))
-        {
-            await Task.WhenAll(
-                some.Select(each => holder.LockAsync($"r{each}", LockMode.EX, new() { Flags = LockFlags.Persistent }).AsTask()));
-        }
-
+        await LockManyAsync(holder, LockMode.EX, LockFlags.Persistent);
         FencingToken former = (await holder.LockAsync("last", LockMode.EX, new() { Flags = LockFlags.Persistent })).Token;
         LockdClient heir = await _lockds.ConnectAsync(0, "s");
         await heir.LockAsync("registered", LockMode.EX);
@@ -90,10 +78,7 @@ public sealed class BigHolderTests : IAsyncDisposable
     {
         Lockd first = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
         LockdClient holder = await _lockds.ConnectAsync(0, "s");
-        foreach (int[] some in Enumerable.Range(0, Slices * LockSpaceHost.SliceSize).Chunk(LockSpaceHost.SliceSize))
-        {
-            await Task.WhenAll(some.Select(each => holder.LockAsync($"r{each}", LockMode.EX).AsTask()));
-        }
+        await LockManyAsync(holder, LockMode.EX);
 
         await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
         LockdClient other = await _lockds.ConnectAsync(1, "s");
@@ -113,6 +98,40 @@ public sealed class BigHolderTests : IAsyncDisposable
         }
 
         await released;
-        Assert.Contains(seen, count => count is > 0 and < Slices * LockSpaceHost.SliceSize);
+        Assert.Contains(seen, count => count is > 0 and < Count);
+    }
+
+    [Fact]
+    public async Task Its_releases_do_not_pile_up_for_the_step_that_ends_a_recovery()
+    {
+        Lockd first = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        Lockd master = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        LockdClient other = await _lockds.ConnectAsync(1, "s");
+        LockdClient holder = await _lockds.ConnectAsync(0, "s");
+        await LockManyAsync(other, LockMode.NL);
+        await LockManyAsync(holder, LockMode.EX);
+        LockSpaceHost host = first.Hosts.Single();
+
+        Task closed;
+        lock (master.Hosts.Single().Gate) // The recovery lasts as long as this.
+        {
+            _lockds.Cluster.Restart("s", "a test");
+            Assert.True(SpinWait.SpinUntil(() => host.Core.State == Mastering.LockSpaceState.Recovering, 30_000));
+            closed = holder.DisposeAsync().AsTask();
+            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptReleases > 0, 30_000));
+
+            Assert.False(SpinWait.SpinUntil(() => host.Core.KeptReleases > 2 * LockSpaceHost.SliceSize, 300));
+        }
+
+        await Eventually.Ends(LockManyAsync(other, LockMode.EX), "all its locks");
+        await Eventually.Ends(closed, "the close");
+    }
+
+    private static async Task LockManyAsync(LockdClient client, LockMode mode, LockFlags flags = LockFlags.None)
+    {
+        foreach (int[] some in Enumerable.Range(0, Count).Chunk(LockSpaceHost.SliceSize))
+        {
+            await Task.WhenAll(some.Select(each => client.LockAsync($"r{each}", mode, new() { Flags = flags }).AsTask()));
+        }
     }
 }

@@ -11,6 +11,9 @@ namespace Cluster.Locks.UserSpace.Server;
 /// </summary>
 internal sealed partial class Session(ulong number, ClientProcess client, ServedSpace space, ClientLimits limits)
 {
+    // About five seconds. A recovery that is stuck must not keep a session from closing.
+    private const int MaxPauses = 5000;
+
     // Written by the reading loop, and by the space when a request ends ungranted.
     private readonly SessionLocks _locks = new();
 
@@ -114,12 +117,17 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             ReleaseSlice();
         }
 
-        while (next < persistent.Length || !_locks.IsEmpty)
+        for (int pauses = 0; next < persistent.Length || !_locks.IsEmpty;)
         {
             GateQueue.LetOthersIn();
             lock (Space.Gate)
             {
-                ReleaseSlice();
+                // The releases that a recovery keeps back are all sent in the step that ends it.
+                bool wouldPileUp = Space.Core.KeptReleases >= LockSpaceHost.SliceSize && !Space.IsEnded;
+                if (!wouldPileUp || ++pauses > MaxPauses)
+                {
+                    ReleaseSlice();
+                }
             }
         }
 
