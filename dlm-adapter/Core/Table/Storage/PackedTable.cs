@@ -14,10 +14,13 @@ public sealed class PackedTable<T>
     private readonly PlaceIndex _numbers;
     private T[]?[] _blocks = new T[4][];
 
+    // The hash of each entry's name. Searching and growing read these, which fit the CPU's cache far better than the entries.
+    private uint[] _hashes = new uint[BlockSize];
+
     /// <summary>Makes an empty table.</summary>
     public PackedTable()
     {
-        _names = new PlaceIndex(place => HashOf(this[place].Name));
+        _names = new PlaceIndex(place => _hashes[place]);
         _numbers = new PlaceIndex(place => this[place].NumberHash);
     }
 
@@ -33,8 +36,9 @@ public sealed class PackedTable<T>
     /// <summary>Where the entry of this name is; negative when there is none.</summary>
     public int Find(ResourceName name)
     {
-        int place = _names.First(HashOf(name));
-        while (place >= 0 && this[place].Name != name)
+        uint hash = HashOf(name);
+        int place = _names.First(hash);
+        while (place >= 0 && (_hashes[place] != hash || this[place].Name != name))
         {
             place = _names.After(place);
         }
@@ -58,8 +62,14 @@ public sealed class PackedTable<T>
             Array.Resize(ref _blocks, block * 2);
         }
 
+        if (place == _hashes.Length)
+        {
+            Array.Resize(ref _hashes, place * 2);
+        }
+
+        _hashes[place] = HashOf(added.Name);
         (_blocks[block] ??= new T[BlockSize])[place & (BlockSize - 1)] = added;
-        _names.Add(place, HashOf(added.Name));
+        _names.Add(place, _hashes[place]);
         return place;
     }
 
@@ -78,7 +88,8 @@ public sealed class PackedTable<T>
         {
             bool isNumbered = RemoveFromIndexes(last);
             this[place] = this[last];
-            _names.Add(place, HashOf(this[place].Name));
+            _hashes[place] = _hashes[last];
+            _names.Add(place, _hashes[place]);
             if (isNumbered)
             {
                 AddNumber(place);
@@ -91,6 +102,11 @@ public sealed class PackedTable<T>
             _blocks[unneeded] = null;
         }
 
+        if (_hashes.Length > 1024 && Count < _hashes.Length / 4)
+        {
+            Array.Resize(ref _hashes, _hashes.Length / 2);
+        }
+
         _names.Trim(Count);
         _numbers.Trim(Count);
     }
@@ -100,6 +116,7 @@ public sealed class PackedTable<T>
     {
         Count = 0;
         _blocks = new T[4][];
+        _hashes = new uint[BlockSize];
         _names.Clear();
         _numbers.Clear();
     }
@@ -108,7 +125,7 @@ public sealed class PackedTable<T>
 
     private bool RemoveFromIndexes(int place)
     {
-        _names.Remove(place, HashOf(this[place].Name));
+        _names.Remove(place, _hashes[place]);
         bool isNumbered = _numbers.Contains(place);
         if (isNumbered)
         {
