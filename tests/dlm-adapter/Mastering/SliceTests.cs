@@ -65,7 +65,12 @@ public sealed class SliceTests
     {
         MemoryReturn memory = new();
         long[] entries = [50_000, 0, 500_000, 50_000, 0];
-        Assert.Equal([0, 0, 0, 0, 1], entries.Select(count => Enumerable.Range(0, 100).Count(_ => memory.IsDue(count))));
+        var due = entries.Select(count => Enumerable.Range(0, 100).Select(_ => memory.Next(count)).ToList()).ToList();
+
+        Assert.All(due[..^1].SelectMany(checks => checks), each => Assert.Null(each));
+        Assert.Equal([false, true, true], due[^1].Where(each => each?.Generation == 2).Select(each => each!.Value.Compacts));
+        Assert.Equal(GCCollectionMode.Aggressive, due[^1].FindLast(each => each is not null)?.Mode);
+        Assert.Null(due[^1][^1]);
     }
 
     // Through a join, a death, the releases and the expiry. Beside the core's own count it measures what each input changed.

@@ -1,25 +1,38 @@
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// Decides when to give memory back after many locks have gone: a quiet process does not collect by itself. The collection
-/// stops all threads for a time that grows with what is left, so it waits until little is.
+/// Decides how to give memory back after many locks have gone: a quiet process does not collect by itself. A collection stops
+/// all threads for a time that grows with what is left, with the dead objects that it passes, and with the pages that it returns.
+/// So it waits until little is left, sweeps in the background, and then lets each small collection return a part.
 /// </summary>
 internal sealed class MemoryReturn
 {
     private const int Many = 100_000;
     private const int Few = 20_000;
-    private const int CalmChecks = 20;
+    private const int CalmChecks = 40;
 
     private int _checksLeft;
 
     /// <summary>Called twice a second, with the number of locks, resources and directory entries.</summary>
-    public bool IsDue(long entries)
+    /// <returns>The collection that is due, if any.</returns>
+    public (int Generation, GCCollectionMode Mode, bool Compacts)? Next(long entries)
     {
         if (entries >= Many)
         {
             _checksLeft = CalmChecks;
         }
 
-        return entries <= Few && _checksLeft > 0 && --_checksLeft == 0;
+        if (entries > Few || _checksLeft == 0)
+        {
+            return null;
+        }
+
+        return --_checksLeft switch
+        {
+            36 => (2, GCCollectionMode.Forced, false),
+            30 => (2, GCCollectionMode.Forced, true),
+            0 => (2, GCCollectionMode.Aggressive, true),
+            _ => (0, GCCollectionMode.Forced, false),
+        };
     }
 }

@@ -73,9 +73,9 @@ internal sealed class SessionWatch(
             _ = space.Holders.RetryReleases();
         }
 
-        if (_memory.IsDue(spaces.Sum(space => space.Host.Core.EntryCount)))
+        if (_memory.Next(spaces.Sum(space => space.Host.Core.EntryCount)) is { } due)
         {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            GC.Collect(due.Generation, due.Mode, blocking: due.Compacts, due.Compacts);
         }
     }
 }

@@ -49,7 +49,7 @@ internal static class BulkParts
             }
         });
         yield return new("exit", $"longest wait when a holder of {options.Resources} locks exits", exit, "ms", WaitMs);
-        double expiry = await LongestWaitAsync(options, rig, () => Task.Delay(options.Quick ? 0 : 25_000));
+        double expiry = await LongestWaitAsync(options, rig, () => Task.Delay(options.Quick ? 0 : 40_000));
         yield return new("exit", "longest wait while its names expire", expiry, "ms", WaitMs);
     }
 
