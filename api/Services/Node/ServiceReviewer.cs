@@ -14,7 +14,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
-    // A daemon asks five times, and waits 2 s each time. So equal questions share one review, whose validations end in time.
+    // A daemon may ask only five times, for 2 s each. So equal questions share one review, whose validations end in time.
     private static readonly TimeSpan s_validationTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_late = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan s_lateAnswerLife = TimeSpan.FromMilliseconds(500);

@@ -12,6 +12,7 @@ internal sealed partial class Session
 {
     private volatile HolderTicket? _ticket; // changes under the space's gate; its registration has ended
     private bool _wasUsed;
+    private bool _hasHolderTimeout;
     private volatile bool _sparesNode;
 
     public HolderTickets Holders => space.Holders;
@@ -48,6 +49,7 @@ internal sealed partial class Session
         {
             if (_ticket is { } ticket && HoldsAny && (isOrdered || !_sparesNode))
             {
+                _hasHolderTimeout = true;
                 Holders.Evict(ticket);
             }
         }

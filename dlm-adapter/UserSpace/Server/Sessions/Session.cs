@@ -11,9 +11,6 @@ namespace Cluster.Locks.UserSpace.Server;
 /// </summary>
 internal sealed partial class Session(ulong number, ClientProcess client, ServedSpace space, ClientLimits limits)
 {
-    // About five seconds. A recovery that is stuck must not keep a session from closing.
-    private const int MaxPauses = 5000;
-
     // Written by the reading loop, and by the space when a request ends ungranted.
     private readonly SessionLocks _locks = new();
 
@@ -117,14 +114,14 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             ReleaseSlice();
         }
 
-        for (int pauses = 0; next < persistent.Length || !_locks.IsEmpty;)
+        using ReleasePause pause = new(space);
+        while (next < persistent.Length || !_locks.IsEmpty)
         {
             GateQueue.LetOthersIn();
             lock (Space.Gate)
             {
-                // The releases that a recovery keeps back are all sent in the step that ends it.
-                bool wouldPileUp = Space.Core.KeptReleases >= LockSpaceHost.SliceSize && !Space.IsEnded;
-                if (!wouldPileUp || ++pauses > MaxPauses)
+                // Adoptions wait for the orphans, and a holder timeout runs until the last release.
+                if (next < persistent.Length || _hasHolderTimeout || !pause.IsDue())
                 {
                     ReleaseSlice();
                 }
