@@ -10,19 +10,12 @@ public sealed class PackedTable<T>
     private const int BlockBits = 7;
     private const int BlockSize = 1 << BlockBits;
 
-    private readonly PlaceIndex _names;
+    private readonly NameIndex _names = new();
     private readonly PlaceIndex _numbers;
     private T[]?[] _blocks = new T[4][];
 
-    // The hash of each entry's name. Searching and growing read these, which fit the CPU's cache far better than the entries.
-    private uint[] _hashes = new uint[BlockSize];
-
     /// <summary>Makes an empty table.</summary>
-    public PackedTable()
-    {
-        _names = new PlaceIndex(place => _hashes[place]);
-        _numbers = new PlaceIndex(place => this[place].NumberHash);
-    }
+    public PackedTable() => _numbers = new PlaceIndex(place => this[place].NumberHash);
 
     /// <summary>How many entries there are: their places are 0 to one less.</summary>
     public int Count { get; private set; }
@@ -36,12 +29,13 @@ public sealed class PackedTable<T>
     /// <summary>Where the entry of this name is; negative when there is none.</summary>
     public int Find(ResourceName name)
     {
-        uint hash = HashOf(name);
-        int place = _names.First(hash);
-        while (place >= 0 && (_hashes[place] != hash || this[place].Name != name))
+        uint probes = 0;
+        int place;
+        do
         {
-            place = _names.After(place);
+            place = _names.Next(HashOf(name), ref probes);
         }
+        while (place >= 0 && this[place].Name != name);
 
         return place;
     }
@@ -62,14 +56,8 @@ public sealed class PackedTable<T>
             Array.Resize(ref _blocks, block * 2);
         }
 
-        if (place == _hashes.Length)
-        {
-            Array.Resize(ref _hashes, place * 2);
-        }
-
-        _hashes[place] = HashOf(added.Name);
         (_blocks[block] ??= new T[BlockSize])[place & (BlockSize - 1)] = added;
-        _names.Add(place, _hashes[place]);
+        _names.Add(place, HashOf(added.Name));
         return place;
     }
 
@@ -82,14 +70,14 @@ public sealed class PackedTable<T>
     /// <summary>Removes an entry. The last one takes its place.</summary>
     public void Remove(int place)
     {
-        RemoveFromIndexes(place);
+        _names.Remove(place, HashOf(this[place].Name));
+        TryRemoveNumber(place);
         int last = --Count;
         if (place != last)
         {
-            bool isNumbered = RemoveFromIndexes(last);
+            bool isNumbered = TryRemoveNumber(last);
             this[place] = this[last];
-            _hashes[place] = _hashes[last];
-            _names.Add(place, _hashes[place]);
+            _names.Move(last, place, HashOf(this[place].Name));
             if (isNumbered)
             {
                 AddNumber(place);
@@ -102,12 +90,6 @@ public sealed class PackedTable<T>
             _blocks[unneeded] = null;
         }
 
-        if (_hashes.Length > 1024 && Count < _hashes.Length / 4)
-        {
-            Array.Resize(ref _hashes, _hashes.Length / 2);
-        }
-
-        _names.Trim(Count);
         _numbers.Trim(Count);
     }
 
@@ -116,16 +98,14 @@ public sealed class PackedTable<T>
     {
         Count = 0;
         _blocks = new T[4][];
-        _hashes = new uint[BlockSize];
         _names.Clear();
         _numbers.Clear();
     }
 
     private static uint HashOf(ResourceName name) => (uint)(name.Hash >> 32);
 
-    private bool RemoveFromIndexes(int place)
+    private bool TryRemoveNumber(int place)
     {
-        _names.Remove(place, _hashes[place]);
         bool isNumbered = _numbers.Contains(place);
         if (isNumbered)
         {
