@@ -53,7 +53,7 @@ static int unlock_file(const char *kind, int file)
 // The library is loaded at run time, so that the host needs neither it nor its header.
 static int lock_resource(const char *space, bool wait)
 {
-    enum { exclusive = 5, no_queue = 1 };
+    enum { null_mode = 0, exclusive = 5, no_queue = 1, convert = 4, expedite = 0x400 };
     static struct { int status; uint32_t id; char flags; char *value; } block;
     void *library = dlopen("libdlm_lt.so.3", RTLD_NOW);
     if (!library)
@@ -64,7 +64,11 @@ static int lock_resource(const char *space, bool wait)
     void *handle = open_space(space);
     if (!handle)
         err(1, "%s", space);
-    if (lock(handle, exclusive, &block, wait ? 0 : no_queue, "resource", strlen("resource"), 0, NULL, NULL, NULL) < 0)
+    // A try converts a null lock. If a new request is refused before dlm_user_request() has put it on the list of the process,
+    // Linux 6.10 and later list a freed lock, and oops at the exit. A refused conversion frees nothing.
+    if (!wait)
+        checked(lock(handle, null_mode, &block, expedite, "resource", strlen("resource"), 0, NULL, NULL, NULL), "null lock");
+    if (lock(handle, exclusive, &block, wait ? 0 : convert | no_queue, "resource", strlen("resource"), 0, NULL, NULL, NULL) < 0)
         return -1;
     errno = abs(block.status);
     return block.status == 0 ? 0 : -1;
