@@ -110,6 +110,34 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
         await guests.Api.RunAsync("helm", "test", ChartRelease.Name, "--namespace", ChartRelease.Name);
     });
 
+    /// <summary>No pod locks on this worker, so its daemon leaves. A quota keeps the next pod away until the hang.</summary>
+    [Fact]
+    public Task A_worker_that_hangs_between_two_pods_is_fenced_and_released() => workers.RunAsync(
+        async (release, guests) =>
+        {
+            Guest worker = guests.Workers[0];
+            StatefulWriter writer = new(guests, "rolled");
+            await writer.RunOnAsync(worker, Cancellation);
+            await guests.KubectlAsync($"{InRelease} create quota pause --hard=pods=0");
+            await release.UntilHealthyAsync(Cancellation);
+            await guests.KubectlAsync(
+                $"{InRelease} delete pod --selector={ChartRelease.Daemons} --field-selector=spec.nodeName={worker.Name}");
+            JsonNode member = await release.UntilAsync(
+                "the leave", guests.Beside(worker), $"/v1/nodes/{worker.Name}", node => node.Text("state") != "up", Cancellation);
+            Assert.Equal("left", member.Text("state"));
+            Assert.True(member.Text("labels.kubernetes-replacing").Length > 0, "the stop hook announced no next pod");
+            FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
+
+            worker.Power.Hang();
+            await guests.KubectlAsync($"{InRelease} delete quota pause");
+
+            // The failover begins only when Kubernetes has missed the kubelet.
+            Assert.True(await watch.RunAsync(2 * GuestWait.Deadline, Cancellation), "the failover did not end");
+            Assert.Empty(watch.Faults);
+            await guests.KubectlAsync("delete statefulset rolled");
+        },
+        powerCycles: 1);
+
     /// <summary>Runs an action on the name of a worker's daemon pod, and waits until another pod is ready in its place.</summary>
     private static async Task ReplacingAsync(KubeGuests guests, Guest worker, Func<string, Task> action)
     {
