@@ -1,4 +1,5 @@
 using Cluster.Locks.Hosting;
+using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Server;
 
@@ -124,6 +125,37 @@ public sealed class BigHolderTests : IAsyncDisposable
         }
 
         await Eventually.Ends(LockManyAsync(other, LockMode.EX), "all its locks");
+        await Eventually.Ends(closed, "the close");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Its_releases_do_not_pause_if_it_was_evicted_or_another_session_pauses(bool isEvicted)
+    {
+        await using TrackedNode node = await TrackedNode.StartAsync();
+        await LockManyAsync(await node.Others[0].ConnectAsync(), LockMode.NL);
+        LockdClient[] holders = isEvicted ? [await node.ConnectAsync()] : [await node.ConnectAsync(), await node.ConnectAsync()];
+        await Task.WhenAll(holders.Select(holder => LockManyAsync(holder, LockMode.PR)));
+        LockSpaceHost host = node.Lockd.Hosts.Single();
+        if (isEvicted)
+        {
+            LockQuestion order = new() { Topic = LockTopic.EndSessions, Process = Environment.ProcessId };
+            Assert.Equal(1, node.Ask(order, InspectionJson.Default.EndedSessionsReport).Ended);
+        }
+
+        Task closed;
+        lock (node.Others[0].Lockd.Hosts.Single().Gate) // The recovery lasts as long as this.
+        {
+            node.Others.Cluster.Restart("s", "a test");
+            Assert.True(SpinWait.SpinUntil(() => host.Core.State == Mastering.LockSpaceState.Recovering, 30_000));
+            closed = Task.WhenAll(holders.Select(holder => holder.DisposeAsync().AsTask()));
+            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptReleases >= holders.Length * LockSpaceHost.SliceSize, 30_000));
+
+            // A pause lasts 5 s.
+            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptReleases > 3 * LockSpaceHost.SliceSize, 4000));
+        }
+
         await Eventually.Ends(closed, "the close");
     }
 

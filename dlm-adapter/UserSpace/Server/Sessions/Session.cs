@@ -79,28 +79,11 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     /// <returns>How many became orphans.</returns>
     public int ReleaseAll()
     {
-        TaskCompletionSource orphaned = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (Space.Gate)
-        {
-            space.Orphaning = Task.WhenAll(space.Orphaning, orphaned.Task);
-        }
-
-        try
-        {
-            return ReleaseInSlices(orphaned);
-        }
-        finally
-        {
-            orphaned.TrySetResult();
-        }
-    }
-
-    private int ReleaseInSlices(TaskCompletionSource orphaned)
-    {
         int orphans = 0;
-        int next = 0;
-        SessionLock[] persistent = [.. _locks.Select(each => each.Value).Where(each => each.IsPersistent).Reverse()];
-        lock (Space.Gate)
+        new SlicedRelease(space, _locks, Release).Run(Close, isUrgent: () => _hasHolderTimeout);
+        return orphans;
+
+        void Close(SessionLock[] persistent)
         {
             MarkEnded("the session is closed");
             Record?.End();
@@ -109,41 +92,6 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             if (!_isInDoubt)
             {
                 Space.Users.Orphans.Expect(persistent, Process.Id); // In one step with the end of the record.
-            }
-
-            ReleaseSlice();
-        }
-
-        using ReleasePause pause = new(space);
-        while (next < persistent.Length || !_locks.IsEmpty)
-        {
-            GateQueue.LetOthersIn();
-            lock (Space.Gate)
-            {
-                // Adoptions wait for the orphans, and a holder timeout runs until the last release.
-                if (next < persistent.Length || _hasHolderTimeout || !pause.IsDue())
-                {
-                    ReleaseSlice();
-                }
-            }
-        }
-
-        return orphans;
-
-        // The persistent locks go first, so that a process which gets one of the others can adopt them.
-        void ReleaseSlice()
-        {
-            int room = LockSpaceHost.SliceSize;
-            for (; room > 0 && next < persistent.Length; room--)
-            {
-                Release(persistent[next++]);
-            }
-
-            if (next == persistent.Length)
-            {
-                Space.Users.Orphans.StopExpecting(persistent);
-                orphaned.TrySetResult();
-                Array.ForEach([.. _locks.Take(room).Select(each => each.Value)], Release);
             }
         }
 
