@@ -11,6 +11,10 @@ internal sealed class MemoryReturn
     private const int Few = 20_000;
     private const int CalmChecks = 40;
 
+    // In checks that are left. The sweep has three seconds to end before the compaction.
+    private const int SweepAt = 36;
+    private const int CompactAt = 30;
+
     private int _checksLeft;
 
     /// <summary>Called twice a second, with the number of locks, resources and directory entries.</summary>
@@ -29,8 +33,8 @@ internal sealed class MemoryReturn
 
         return --_checksLeft switch
         {
-            36 => (2, GCCollectionMode.Forced, false),
-            30 => (2, GCCollectionMode.Forced, true),
+            SweepAt => (2, GCCollectionMode.Forced, false),
+            CompactAt => (2, GCCollectionMode.Forced, true),
             0 => (2, GCCollectionMode.Aggressive, true),
             _ => (0, GCCollectionMode.Forced, false),
         };
