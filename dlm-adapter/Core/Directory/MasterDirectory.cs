@@ -30,6 +30,8 @@ internal sealed class MasterDirectory
         _entries[place] = new Entry(resource, master);
     }
 
+    public void Prefetch(ResourceName resource) => _entries.Prefetch(resource);
+
     public Entry At(int place) => _entries[place];
 
     /// <summary>Adds or replaces an entry, and returns the one before; without one, the new one.</summary>

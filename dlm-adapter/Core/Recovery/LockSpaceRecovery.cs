@@ -138,10 +138,7 @@ internal sealed class LockSpaceRecovery(
         }
 
         early.StartTokens();
-        foreach (AdoptedLock held in locks)
-        {
-            remastering.TakeClaim(from, held);
-        }
+        remastering.TakeClaims(from, locks);
     }
 
     /// <summary>The directory of an earlier generation has made this member a master, and may have kept that entry.</summary>

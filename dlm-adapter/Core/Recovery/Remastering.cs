@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -15,6 +16,8 @@ internal sealed class Remastering(
     UnsettledTrees unsettled,
     InheritedLocks inherited)
 {
+    private const int PrefetchRun = 64;
+
     private readonly UnsettledClaims _kept = new(peers, unsettled);
 
     public InheritedLocks Inherited => inherited;
@@ -55,6 +58,20 @@ internal sealed class Remastering(
         }
 
         batches.SendRest();
+    }
+
+    public void TakeClaims(MemberId owner, IReadOnlyList<AdoptedLock> batch)
+    {
+        ReadOnlySpan<AdoptedLock> claims = batch is List<AdoptedLock> list ? CollectionsMarshal.AsSpan(list) : batch.ToArray();
+        foreach (ref readonly AdoptedLock held in claims)
+        {
+            Prefetch(held.Resource);
+        }
+
+        foreach (ref readonly AdoptedLock held in claims)
+        {
+            TakeClaim(owner, held);
+        }
     }
 
     /// <summary>As new master: takes a holder's lock into the table, at once or in <see cref="AdoptUnsettled"/>.</summary>
@@ -143,6 +160,11 @@ internal sealed class Remastering(
 
             if (held.Since != view.Generation.Value && (!last.HasKept || unsettled.Contains(held.Name)))
             {
+                for (int ahead = place - 1; place % PrefetchRun == 0 && ahead >= Math.Max(0, place - PrefetchRun); ahead--)
+                {
+                    Prefetch(locks.PackedAt(ahead).Name);
+                }
+
                 held.Master = NewMasterOf(held.Name);
                 held.Since = (uint)view.Generation.Value;
                 TellMaster(
@@ -151,6 +173,12 @@ internal sealed class Remastering(
                     batches);
             }
         }
+    }
+
+    private void Prefetch(ResourceName root)
+    {
+        directory.Share.Prefetch(root);
+        table.Prefetch(root);
     }
 
     private MemberId NewMasterOf(ResourceName root) =>

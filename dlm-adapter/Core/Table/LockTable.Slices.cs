@@ -9,6 +9,8 @@ public sealed partial class LockTable
 
     internal ref readonly TableRoot RootAt(int place) => ref _roots[place];
 
+    internal void Prefetch(ResourceName root) => _roots.Prefetch(root);
+
     /// <summary>Whether the tree is here, and was not adopted after that generation.</summary>
     internal bool HasHadSince(ResourceName root, Generation generation) =>
         _roots.Find(root) is >= 0 and int place && _roots[place].AdoptedIn <= generation.Value;

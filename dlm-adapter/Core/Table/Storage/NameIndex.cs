@@ -33,6 +33,9 @@ internal sealed class NameIndex
         return slot.Link - 1;
     }
 
+    /// <summary>Loads the slot where a search begins. In a tight loop such loads overlap, which those of searches do not.</summary>
+    public void Prefetch(uint hash) => Volatile.Read(in At(ShardOf(hash).Slots, hash).Link);
+
     public void Add(int place, uint hash)
     {
         ref Shard shard = ref ShardOf(hash);
@@ -117,9 +120,13 @@ internal sealed class NameIndex
 
     private record struct Shard(Slot[] Slots, int Count);
 
-    /// <summary><paramref name="Link"/> is the place plus one.</summary>
-    private readonly record struct Slot(uint Hash, int Link)
+    private readonly struct Slot(uint hash, int link)
     {
+        public readonly uint Hash = hash;
+
+        // The place plus one.
+        public readonly int Link = link;
+
         public bool IsFree => Link == 0;
     }
 }

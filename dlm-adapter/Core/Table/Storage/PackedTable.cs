@@ -102,6 +102,9 @@ public sealed class PackedTable<T>
         _numbers.Clear();
     }
 
+    /// <inheritdoc cref="NameIndex.Prefetch"/>
+    internal void Prefetch(ResourceName name) => _names.Prefetch(HashOf(name));
+
     private static uint HashOf(ResourceName name) => (uint)(name.Hash >> 32);
 
     private bool TryRemoveNumber(int place)

@@ -5,6 +5,7 @@ namespace Cluster.Locks;
 internal sealed class PlaceIndex(Func<int, uint> hashOf)
 {
     private const int LeastSize = 16;
+    private const int SplitRun = 64;
 
     // By bucket and by place: which place comes next, plus two. 1: none. 0: none, or not in the index.
     private LinearBuckets<int> _buckets = new();
@@ -29,7 +30,11 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
 
         if (_buckets.AreFewFor(++Count))
         {
-            InsertChain(_buckets.Split());
+            // Neighbors hold neighboring entries, which are cheaper to read together.
+            for (int split = 0; split < SplitRun; split++)
+            {
+                InsertChain(_buckets.Split());
+            }
         }
 
         Insert(place, hash);
