@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Cluster.Locks.Mastering;
 
 /// <summary>Limits how many entries one input visits in walks over whole tables. Ticks do the rest.</summary>
@@ -30,6 +32,7 @@ internal sealed class WorkSlice(LockSpaceView view)
     }
 
     /// <summary>Counts one entry. False, with a tick due at once, if this input has done its share.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryVisit()
     {
         bool isSpent = Visited >= view.Options.SliceSize;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -9,6 +10,7 @@ namespace Cluster.Locks.Mastering;
 internal static class Rendezvous
 {
     /// <summary>The member for a name; <paramref name="shares"/> must not be empty.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static MemberId Choose(ResourceName name, ReadOnlySpan<DirectoryShare> shares)
     {
         MemberId best = shares[0].Member;

@@ -1,9 +1,14 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
 /// <summary>Recovery, phase 2: locks whose master is gone find a new one.</summary>
+/// <remarks>
+/// A recovery is over before tiered compilation has caught up, so the small methods that it calls for each lock are optimized at
+/// once. Their callers are not: those gain more from a profile.
+/// </remarks>
 internal sealed class Remastering(
     LockSpaceView view,
     LockTable table,
@@ -60,6 +65,7 @@ internal sealed class Remastering(
         batches.SendRest();
     }
 
+    /// <summary><see cref="TakeClaim"/> for each lock of a message.</summary>
     public void TakeClaims(MemberId owner, IReadOnlyList<AdoptedLock> batch)
     {
         ReadOnlySpan<AdoptedLock> claims = batch is List<AdoptedLock> list ? CollectionsMarshal.AsSpan(list) : batch.ToArray();
@@ -175,6 +181,7 @@ internal sealed class Remastering(
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Prefetch(ResourceName root)
     {
         directory.Share.Prefetch(root);

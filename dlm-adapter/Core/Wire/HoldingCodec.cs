@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Cluster.Membership;
 using Google.Protobuf;
 
@@ -116,6 +117,7 @@ internal static class HoldingCodec
         return locks;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static AdoptedLock? ReadLock(CodedInputStream input, int size)
     {
         long end = input.Position + size;
@@ -178,6 +180,7 @@ internal static class HoldingCodec
             : throw BodyReader.Bad("size of a lock", (ulong)size);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int SizeOf(in AdoptedLock held) =>
         1 + CodedOutputStream.ComputeStringSize(held.Resource.Text)
         + SizeOf(held.Number)
@@ -191,6 +194,7 @@ internal static class HoldingCodec
         + SizeOf(held.Parent)
         + (RangeCodec.Write(held.Range) is { } range ? 2 + CodedOutputStream.ComputeMessageSize(range) : 0);
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Write(CodedOutputStream output, in AdoptedLock held)
     {
         output.WriteTag(ResourceTag);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Cluster.Consensus;
 
 namespace Cluster.Locks;
@@ -15,6 +16,7 @@ public sealed partial class LockTable
     private readonly Stack<TableResource> _freeRoots = new();
 
     // Where the lock is packed; negative when it is not.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int PlaceOf(LockId id)
     {
         int place = _roots.FirstNumbered((uint)id.GetHashCode());

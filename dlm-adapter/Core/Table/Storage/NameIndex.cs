@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Cluster.Locks;
 
 /// <summary>
@@ -20,6 +22,7 @@ internal sealed class NameIndex
     public NameIndex() => Clear();
 
     /// <summary>The next place with this hash; negative if there is none. <paramref name="probes"/> begins at zero.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int Next(uint hash, ref uint probes)
     {
         Slot[] slots = ShardOf(hash).Slots;
@@ -33,9 +36,11 @@ internal sealed class NameIndex
         return slot.Link - 1;
     }
 
-    /// <summary>Loads the slot where a search begins. In a tight loop such loads overlap, which those of searches do not.</summary>
+    /// <summary>Loads the slot where a search begins. In a tight loop the cache misses of such loads overlap.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Prefetch(uint hash) => Volatile.Read(in At(ShardOf(hash).Slots, hash).Link);
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Add(int place, uint hash)
     {
         ref Shard shard = ref ShardOf(hash);
@@ -53,6 +58,7 @@ internal sealed class NameIndex
         At(slots, PositionOf(slots, from, hash)) = new Slot(hash, to + 1);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Remove(int place, uint hash)
     {
         ref Shard shard = ref ShardOf(hash);
@@ -78,6 +84,7 @@ internal sealed class NameIndex
 
     public void Clear() => Array.Fill(_shards, new Shard(NoSlots, 0));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ref Slot At(Slot[] slots, uint position) => ref slots[(int)position & (slots.Length - 1)];
 
     private static uint PositionOf(Slot[] slots, int place, uint hash)
@@ -91,6 +98,7 @@ internal sealed class NameIndex
         return position;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Insert(Slot[] slots, Slot added)
     {
         uint position = added.Hash;
@@ -102,6 +110,7 @@ internal sealed class NameIndex
         At(slots, position) = added;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static Slot[] Resized(Slot[] slots, int length)
     {
         var resized = new Slot[length];
@@ -116,6 +125,7 @@ internal sealed class NameIndex
         return resized;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref Shard ShardOf(uint hash) => ref _shards[hash >> (32 - ShardBits)];
 
     private record struct Shard(Slot[] Slots, int Count);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Cluster.Locks;
 
 /// <summary>
@@ -68,6 +70,7 @@ public sealed class PackedTable<T>
     public void RemoveNumber(int place) => _numbers.Remove(place, this[place].NumberHash);
 
     /// <summary>Removes an entry. The last one takes its place.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Remove(int place)
     {
         _names.Remove(place, HashOf(this[place].Name));

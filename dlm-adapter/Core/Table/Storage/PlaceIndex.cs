@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Cluster.Locks;
 
 /// <summary>Finds entries of a table by a hash. An entry is known by its place in the table and costs 8 to 16 bytes here.</summary>
@@ -21,6 +23,7 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
 
     public bool Contains(int place) => place < _next.Length && _next[place] != 0;
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Add(int place, uint hash)
     {
         if (place >= _next.Length)
@@ -84,6 +87,7 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
         first = place + 2;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void InsertChain(int link)
     {
         while (link >= 2)
