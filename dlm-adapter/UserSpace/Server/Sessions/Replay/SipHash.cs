@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Buffers.Binary;
 using System.Numerics;
 
@@ -53,6 +54,7 @@ internal struct SipHash(ulong key0, ulong key1)
         return _v0 ^ _v1 ^ _v2 ^ _v3;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Round()
     {
         _v0 += _v1;
