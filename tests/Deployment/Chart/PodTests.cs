@@ -8,6 +8,14 @@ namespace Cluster.Chart.Tests;
 public sealed class PodTests
 {
     [Fact]
+    public async Task The_test_pod_has_the_daemons_tolerations()
+    {
+        JsonNode pod = Assert.Single((await ChartRenderer.ManifestsAsync("own-storage.yaml")).Of("Pod"));
+
+        Assert.Equal("dedicated", Assert.Single(pod.Items("spec", "tolerations")).Text("key"));
+    }
+
+    [Fact]
     public async Task Only_the_daemon_has_the_accounts_token_and_the_socket_of_admins()
     {
         (JsonNode pod, JsonNode file) = await FirstPodAsync("kubernetes-fencing-with-sidecar.yaml");

@@ -9,6 +9,15 @@ public sealed class WorkerModeTests
 {
     private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(2);
 
+    [Fact]
+    public async Task The_test_pod_has_the_issuers_tolerations_beside_its_own()
+    {
+        JsonNode pod = Assert.Single((await WorkerChart.RenderAsync("everything.yaml")).Of("Pod"));
+
+        Assert.Contains(pod.Items("spec", "tolerations"), one => one.Text("key") == "node-role.kubernetes.io/control-plane");
+        Assert.Contains(pod.Items("spec", "tolerations"), one => one.Text("effect") == "NoSchedule");
+    }
+
     [Theory]
     [InlineData("defaults.yaml")]
     [InlineData("everything.yaml")]

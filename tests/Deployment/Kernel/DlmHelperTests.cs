@@ -45,6 +45,28 @@ public sealed class DlmHelperTests : IDisposable
         Assert.Equal((code == 0 ? 1 : 0, code), (released, user.ExitCode));
     }
 
+    [Theory]
+    [Tier(Tier.Full)]
+    [InlineData(21, 128 + 15)]
+    [InlineData(22, 0)]
+    [InlineData(210, 0)]
+    public async Task Only_the_users_of_a_mount_that_gives_errors_are_ended(int mount, int code)
+    {
+        using Process user = Process.Start(new ProcessStartInfo("cat") { RedirectStandardInput = true })!;
+        Directory.CreateDirectory(_root[$"proc/{user.Id}/fdinfo"]);
+        await File.WriteAllTextAsync(_root[$"proc/{user.Id}/comm"], "user\n");
+        await File.WriteAllTextAsync(_root[$"proc/{user.Id}/fdinfo/3"], $"pos:\t21\nmnt_id:\t{mount}\n");
+        await File.WriteAllTextAsync(_root["io-errors"], "");
+        File.CreateSymbolicLink(_root[$"proc/{user.Id}/mountinfo"], _root["proc/self/mountinfo"]);
+        File.CreateSymbolicLink(_root["busy"], $"/proc/{user.Id}/cwd");
+
+        int released = (await RunAsync("release")).ExitCode;
+
+        user.StandardInput.Close();
+        await user.WaitForExitAsync();
+        Assert.Equal((code == 0 ? 1 : 0, code), (released, user.ExitCode));
+    }
+
     [Fact]
     [Tier(Tier.Full)]
     public async Task A_lock_space_that_stays_is_named()

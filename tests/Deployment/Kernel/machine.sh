@@ -40,7 +40,7 @@ tool umount 'case $1 in
   /srv/ext4) id=25 ;;
 esac
 sed -i "/^${id:-0} /d" proc/self/mountinfo'
-tool fuser 'ls proc | grep -vx self'
+tool fuser '[ ! -e io-errors ] || exit 1; ls proc | grep -vx self'
 tool vgchange '! grep -q vg-lv proc/self/mountinfo && rm dev/vg/lv || exit 5'
 tool lvmlockctl '[ -e dev/vg/lv ] || rm -r sys/kernel/dlm/lvm_*'
 tool mdadm '[ ! -e sys/kernel/dlm/lvm_vg ] && rm -r sys/block/md0 sys/kernel/dlm/array || exit 1'
