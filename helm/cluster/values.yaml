@@ -16,7 +16,7 @@ workers:                      # only for mode workers
       requests: { cpu: 100m, memory: 96Mi }   # with a memory limit, also give --max-memory
   issuer:                     # the pod that holds the key of the certificate authority
     nodeSelector: {}          # the workers if left out
-    tolerations: []           # every NoSchedule taint if left out
+    tolerations: []           # every NoSchedule taint if left out; the pod of 'helm test' gets them too
     affinity: {}
 
 nameOverride: ""

@@ -19,6 +19,7 @@ spec:
   {{- end }}
   tolerations:
     {{- include "cluster.workers.tolerations" . | nindent 4 }}
+    {{- with ((.Values.workers).issuer).tolerations }}{{ toYaml . | nindent 4 }}{{ end }}
   {{- with (.Values.affinity).nodeAffinity }}
   affinity: { nodeAffinity: {{ toJson . }} }
   {{- end }}
