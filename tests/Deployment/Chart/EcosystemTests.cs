@@ -43,6 +43,33 @@ public sealed class EcosystemTests
         Assert.Equal(["a", "b", "c", "d"], ManifestSet.ParseOne(set.CommonFile()).Texts("kubernetes", "fencers"));
     }
 
+    /// <summary>A quota refuses a pod if one of its containers lacks the limit.</summary>
+    [Theory]
+    [InlineData("fencers.yaml", 7)]
+    [InlineData("statefulset.yaml", 2)]
+    public async Task Values_give_every_container_a_limit(string values, int count)
+    {
+        JsonNode[] containers = ContainersOf(await RenderAsync(values));
+
+        Assert.Equal(count, containers.Length);
+        Assert.All(containers, each => Assert.Equal(
+            each.Text("name") is "clusterd" or "lockd" ? "2" : "1", each.Text("resources", "limits", "cpu")));
+    }
+
+    [Theory]
+    [InlineData("workers.yaml", "32Mi")]
+    [InlineData("fencers.yaml", "48Mi")]
+    public async Task A_helper_keeps_the_requests_that_no_value_replaces(string values, string memory)
+    {
+        JsonNode issuer = Assert.Single(ContainersOf(await RenderAsync(values)), each => each.Text("name") == "issuer");
+
+        Assert.Equal("50m", issuer.Text("resources", "requests", "cpu"));
+        Assert.Equal(memory, issuer.Text("resources", "requests", "memory"));
+    }
+
+    private static JsonNode[] ContainersOf(ManifestSet set) =>
+        [.. set.All.SelectMany(each => (each.At("spec", "template") ?? each).Containers())];
+
     private static async Task<ManifestSet> RenderAsync(string values)
     {
         ProcessResult result = await ChartRenderer.RunAsync("ecosystem", values, release: "locks", space: "locks");

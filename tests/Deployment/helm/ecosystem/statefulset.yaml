@@ -1,4 +1,6 @@
 enabled: true
+resources: { limits: { cpu: 2 } }
+helperResources: { requests: { memory: 48Mi }, limits: { cpu: 1 } }
 podSecurityContext: { seLinuxOptions: { type: spc_t } }
 securityContext: { appArmorProfile: { type: RuntimeDefault } }
 affinity:

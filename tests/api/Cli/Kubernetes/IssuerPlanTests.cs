@@ -51,6 +51,18 @@ public sealed class IssuerPlanTests
         Assert.Null(Step(s_entry, null, isSelected: false));
     }
 
+    [Fact]
+    public void Without_quorum_a_new_address_is_named_with_the_remedy()
+    {
+        Applicant moved = s_enrolled with { Claim = new WorkerClaim("192.0.2.9:7100", s_initial, 2) };
+
+        string wait = Assert.IsType<IssuerStep.Wait>(Step(s_entry, null, moved)).ToString();
+
+        Assert.Contains($"from {Address} to 192.0.2.9:7100", wait, StringComparison.Ordinal);
+        Assert.Contains("old addresses back", wait, StringComparison.Ordinal);
+        Assert.Contains("start a new cluster", wait, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(NodeState.Up, false)]
     [InlineData(NodeState.Down, false)]
