@@ -118,6 +118,8 @@ kubeletPort: 10250
 resources:
   requests: { cpu: 100m, memory: 128Mi }
   limits: { memory: 512Mi }   # no CPU limit: a throttled daemon misses its lease
+# For each of the chart's containers but clusterd and lockd. It is merged over their own requests, of at most 100m and 32Mi.
+helperResources: {}
 
 # required: no two pods on one machine. preferred: pods may share a machine, for tests.
 antiAffinity: required

@@ -137,3 +137,10 @@ spec:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end -}}
+
+{{/* For each container but clusterd and lockd. Called with a list: root, then its own requests of CPU and memory, if any. */}}
+{{- define "cluster.helperResources" -}}
+{{- $own := dict -}}
+{{- with rest . }}{{ $_ := set $own "requests" (dict "cpu" (first .) "memory" (last .)) }}{{ end -}}
+{{- toJson (mergeOverwrite $own (default dict (first .).Values.helperResources)) -}}
+{{- end -}}

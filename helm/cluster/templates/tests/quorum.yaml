@@ -31,6 +31,7 @@ spec:
     - name: clusterctl
       image: {{ include "cluster.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
+      resources: {{ include "cluster.helperResources" (list .) }}
       command: [clusterctl]
       args: [quorum, --endpoint, {{ $endpoint | quote }}]
       env:

@@ -27,6 +27,7 @@ spec:
   containers:
     - name: clusterctl
       {{- include "cluster.workers.container" (list .) | nindent 6 }}
+      resources: {{ include "cluster.helperResources" (list .) }}
       command: [clusterctl]
       args: [quorum, --endpoint, "unix:/run/cluster-admin/api.sock"]
       volumeMounts:

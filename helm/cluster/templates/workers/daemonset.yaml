@@ -73,8 +73,7 @@ spec:
           env:
             - { name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
             - { name: HOST_IP, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }
-          resources:
-            requests: { cpu: 100m, memory: 32Mi }
+          resources: {{ include "cluster.helperResources" (list . "100m" "32Mi") }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/cluster }
             - { name: config, mountPath: /etc/cluster/common, readOnly: true }
@@ -135,8 +134,7 @@ spec:
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
-          resources:
-            requests: { cpu: 10m, memory: 32Mi }
+          resources: {{ include "cluster.helperResources" (list . "10m" "32Mi") }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/cluster }
             - { name: admin, mountPath: /run/cluster-admin, readOnly: true }

@@ -30,8 +30,7 @@ spec:
         - name: secrets
           {{- include "cluster.workers.container" (list .) | nindent 10 }}
           command: [sh, -c, {{ .Files.Get "files/copy-secrets.sh" | quote }}, copy-secrets, /secrets, /host]
-          resources:
-            requests: { cpu: 10m, memory: 8Mi }
+          resources: {{ include "cluster.helperResources" (list . "10m" "8Mi") }}
           volumeMounts:
             - { name: secrets, mountPath: /secrets, readOnly: true }
             - { name: host, mountPath: /host }

@@ -67,6 +67,5 @@ spec:
           {{- include "cluster.workers.container" (list .) | nindent 10 }}
           command: [clusterctl, kubernetes, issuer]
           args: [{{ include "cluster.workers.release" . }}, --cluster-id, {{ include "cluster.id" . | quote }}]
-          resources:
-            requests: { cpu: 50m, memory: 32Mi }
+          resources: {{ include "cluster.helperResources" (list . "50m" "32Mi") }}
 {{- end }}
