@@ -118,6 +118,14 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
             return new Sign(applicant);
         }
 
+        if (Members is null && isKnown)
+        {
+            return new Wait(
+                $"The address of {name} has changed from {entry!.Address} to {claim.Address}. It is admitted once a member with "
+                + "quorum answers. If the voters that kept their addresses are no majority, give the Nodes their old addresses "
+                + "back and delete their daemons' pods, or start a new cluster: see docs/operating/kubernetes-enrollment.md.");
+        }
+
         if (Members is null)
         {
             // The roster may have been lost. If the claim is outdated, its entry is forgotten once the cluster answers.
