@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Cluster.Locks;
 
 /// <summary>Finds entries of a table by a hash. An entry is known by its place in the table and costs 8 to 16 bytes here.</summary>
@@ -7,7 +5,6 @@ namespace Cluster.Locks;
 internal sealed class PlaceIndex(Func<int, uint> hashOf)
 {
     private const int LeastSize = 16;
-    private const int SplitRun = 64;
 
     // By bucket and by place: which place comes next, plus two. 1: none. 0: none, or not in the index.
     private LinearBuckets<int> _buckets = new();
@@ -23,7 +20,6 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
 
     public bool Contains(int place) => place < _next.Length && _next[place] != 0;
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Add(int place, uint hash)
     {
         if (place >= _next.Length)
@@ -33,11 +29,7 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
 
         if (_buckets.AreFewFor(++Count))
         {
-            // Neighbors hold neighboring entries, which are cheaper to read together.
-            for (int split = 0; split < SplitRun; split++)
-            {
-                InsertChain(_buckets.Split());
-            }
+            InsertChain(_buckets.Split());
         }
 
         Insert(place, hash);
@@ -87,7 +79,6 @@ internal sealed class PlaceIndex(Func<int, uint> hashOf)
         first = place + 2;
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void InsertChain(int link)
     {
         while (link >= 2)
