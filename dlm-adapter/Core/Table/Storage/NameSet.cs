@@ -1,6 +1,6 @@
 namespace Cluster.Locks;
 
-/// <summary>A set for millions of names, which grows a little with each.</summary>
+/// <summary>A set for millions of names, which grows in small parts.</summary>
 internal sealed class NameSet
 {
     private readonly PackedTable<Entry> _names = new();
