@@ -10,27 +10,32 @@ namespace Cluster.Locks.Mastering;
 internal static class Rendezvous
 {
     /// <summary>The member for a name; <paramref name="shares"/> must not be empty.</summary>
+    public static MemberId Choose(ResourceName name, ReadOnlySpan<DirectoryShare> shares) =>
+        Improve(name, shares, (shares[0].Member, 0)).Member;
+
+    /// <summary>The best of these shares and of those that were tried so far.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static MemberId Choose(ResourceName name, ReadOnlySpan<DirectoryShare> shares)
+    public static (MemberId Member, ulong Fit) Improve(
+        ResourceName name, ReadOnlySpan<DirectoryShare> shares, (MemberId Member, ulong Fit) soFar)
     {
-        MemberId best = shares[0].Member;
-        ulong bestFit = 0;
+        (MemberId best, ulong bestFit) = soFar;
         foreach (DirectoryShare share in shares)
         {
             ulong fit = Fit(name.Hash, share.Seed);
-            if (fit > bestFit || (fit == bestFit && share.Member < best))
+            if (fit > bestFit || (fit == bestFit && (share.Member < best || best == MemberId.None)))
             {
                 best = share.Member;
                 bestFit = fit;
             }
         }
 
-        return best;
+        return (best, bestFit);
     }
 
     /// <summary>Orders members in a way that is unrelated to the order of joining.</summary>
     public static ulong RankOf(MemberId member) => Fit(0, member.Value);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Fit(ulong name, ulong seed)
     {
         ulong mixed = name ^ seed;

@@ -11,6 +11,7 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     private readonly SortedDictionary<MemberId, int> _weights = new() { [view.Self] = view.Options.Weight };
     private DirectoryShare[] _shares = [];
     private DirectoryShare[] _formerShares = [];
+    private DirectoryChange _change = new(view.Self, [], []);
 
     public int Count => Share.Count;
 
@@ -51,9 +52,10 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     }
 
     /// <summary>After phase 1: whether the directory member of a tree that this member masters still has its entry.</summary>
-    public bool IsKnownTo(MemberId member, ResourceName root)
+    public bool IsKnown(ResourceName root, out MemberId member)
     {
-        bool stays = IsKept && Rendezvous.Choose(root, _formerShares) == member;
+        (MemberId former, member) = _change.MembersFor(root);
+        bool stays = IsKept && former == member;
         if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.TrustAnyDirectory))
         {
             return stays;
@@ -72,7 +74,7 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
             isValid = true;
         }
 
-        if (!isValid || MemberFor(entry.Name) != view.Self)
+        if (!isValid || !_change.IsOwn(entry.Name))
         {
             Share.Remove(entry.Name);
         }
@@ -91,6 +93,8 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
         {
             Clear();
         }
+
+        _change = new(view.Self, _formerShares, _shares);
     }
 
     /// <summary>The member whose share has the resource.</summary>

@@ -47,8 +47,7 @@ internal sealed class MasteredTrees(LockSpaceView view, LockTable table, Reliabl
     private void Tell(int place, MessageBatches<ResourceName> batches)
     {
         ResourceName root = table.RootAt(place).Name;
-        MemberId member = directory.MemberFor(root);
-        if (directory.IsKnownTo(member, root))
+        if (directory.IsKnown(root, out MemberId member))
         {
             return;
         }

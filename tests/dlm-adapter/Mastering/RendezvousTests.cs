@@ -28,6 +28,33 @@ public sealed class RendezvousTests
         });
     }
 
+    [Fact]
+    public void A_change_gives_the_same_members_as_the_two_divisions()
+    {
+        DirectoryShare[][] divisions =
+        [
+            Shares((1, 1)), Shares((1, 0), (2, 0)), Shares((1, 0), (2, 0), (3, 2)), Shares((1, 0), (3, 2), (4, 1)),
+            Shares((1, 2), (2, 1), (3, 2)), Shares((1, 2), (3, 2), (4, 1)),
+        ];
+        MemberId self = new(1);
+        foreach ((DirectoryShare[] before, DirectoryShare[] after) in divisions.Append([]).SelectMany(_ => divisions, Pair))
+        {
+            DirectoryChange change = new(self, before, after);
+            foreach (ResourceName name in All().Take(200))
+            {
+                MemberId former = before is [] ? MemberId.None : Rendezvous.Choose(name, before);
+                MemberId present = Rendezvous.Choose(name, after);
+                Assert.Equal((former, present), change.MembersFor(name));
+                if (former == self || present == self)
+                {
+                    Assert.Equal(present == self, change.IsOwn(name));
+                }
+            }
+        }
+
+        static (T, T) Pair<T>(T first, T second) => (first, second);
+    }
+
     private static int[] CountsOf(params (ulong Member, int Weight)[] members)
     {
         DirectoryShare[] shares = Shares(members);
