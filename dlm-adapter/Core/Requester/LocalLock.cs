@@ -65,6 +65,7 @@ internal class LocalLock(ulong number, Route route, string? owner)
     public bool IsAtRest =>
         this is { State: LocalLockState.Held, Undelivered: false, Demoted: false, KeepsTree: false, SubLocks: 0, Branch: null, Value: null, Wait: null }
         && SentOperation == Operation
+        && Operation <= ushort.MaxValue
         && Range is null
         && Route.IsAtRest;
 

@@ -188,7 +188,7 @@ internal sealed class LocalLocks(int unpacked)
             Token = old.Token,
             Master = old.Route.Master,
             Since = (uint)old.Route.Since.Value,
-            Operation = old.Operation,
+            Operation = checked((ushort)old.Operation),
             Mode = old.Mode,
         }));
     }

@@ -13,7 +13,9 @@ internal struct PackedHold : IPackedEntry
 
     /// <summary>The generation of <see cref="Route.Since"/>.</summary>
     public uint Since;
-    public uint Operation;
+
+    // Two bytes more would cost eight. A lock that has been converted more often stays unpacked.
+    public ushort Operation;
     public LockMode Mode;
 
     readonly ResourceName IPackedEntry.Name => Name;

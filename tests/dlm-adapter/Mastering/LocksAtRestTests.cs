@@ -90,6 +90,23 @@ public sealed class LocksAtRestTests(ITestOutputHelper output)
         Assert.Equal((Locks, Locks, Locks), (core.Counters.LocalLocks, core.Counters.MasteredLocks, core.Counters.DirectoryEntries));
     }
 
+    [Fact]
+    public void A_lock_that_was_converted_too_often_to_be_packed_still_converts()
+    {
+        LockSpaceDriver space = Start(MasteringPolicy.Directory);
+        LockId old = space.Request(1, "old", LockMode.NL);
+        space.DeliverAll();
+        for (int each = 0; each < ushort.MaxValue; each++)
+        {
+            space.Convert(old, LockMode.NL);
+        }
+
+        LockMany(space, 1, LockMode.EX);
+        space.Forget();
+        space.Convert(old, LockMode.EX);
+        Assert.Equal((LockMode.EX, ushort.MaxValue + 2u), (space.Granted(old).Mode, space.Granted(old).Operation));
+    }
+
     private static LockSpaceDriver Start(MasteringPolicy policy)
     {
         var space = new LockSpaceDriver(policy);
