@@ -112,6 +112,7 @@ internal sealed class PowerOrder(
     // Returns how long a refused order is not to be repeated.
     private async Task<Deadline> OrderAsync(string target, string value)
     {
+        var former = bmc.IsTimeShort ? _refused : null;
         _refused = null;
         _given++;
         try
@@ -125,7 +126,7 @@ internal sealed class PowerOrder(
         catch (RedfishException error) when (error.Failure is not (FenceFailure.Privilege or FenceFailure.Authentication))
         {
             // The machine may have gone off by itself, and then the order is refused; or its answer was lost, and it went off by the order.
-            _refused = error;
+            _refused = error.IsSilence ? former ?? error : error;
             _task = null;
             return new Deadline(bmc.PauseFor(error, s_longestPause) ?? TimeSpan.Zero);
         }

@@ -129,6 +129,23 @@ public sealed class SwitchingTests : RedfishTest
     }
 
     [Fact]
+    public async Task An_order_that_the_deadline_cuts_short_does_not_hide_the_refusals_before_it()
+    {
+        await StartAsync();
+        var device = Device();
+        await device.RunAsync(FenceAction.Status); // A slow first login would use up the last second.
+        Faults.ConflictingOrders = int.MaxValue;
+        var off = device.RunAsync(FenceAction.Off, ShortDeadline.Length);
+        await Eventually.Holds(() => Faults.ConflictingOrders < int.MaxValue, "the first order to be refused");
+
+        // Less than a second is left after this, however late it ends.
+        await Task.Delay(ShortDeadline.Length - TimeSpan.FromSeconds(0.95), TestContext.Current.CancellationToken);
+        Faults.BadAnswer = BadAnswer.Silence;
+        Faults.BadPath = "/redfish/v1/Systems/System.1/Actions/ComputerSystem.Reset";
+        HasFailed(await off, FenceFailure.Device, "409", "ResourceInUse");
+    }
+
+    [Fact]
     public async Task An_order_whose_answer_is_lost_is_judged_by_the_power_state()
     {
         await StartAsync();

@@ -20,6 +20,9 @@ internal sealed class RedfishConnection(
     /// <summary>The session; empty with basic authentication.</summary>
     public string SessionPath => login.SessionPath;
 
+    /// <summary>So little time is left that silence says less about the service than its answer to the try before.</summary>
+    public bool IsTimeShort => deadline.Remaining < s_shortTry;
+
     /// <summary>The path of a link.</summary>
     /// <exception cref="RedfishException">It is none.</exception>
     public string PathOf(string link) => http.PathOf(link)
@@ -82,7 +85,7 @@ internal sealed class RedfishConnection(
         RedfishException? cause = null;
         for (var pause = s_firstPause; ; pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, s_longestPause.Ticks)))
         {
-            var isShort = deadline.Remaining < s_shortTry;
+            var isShort = IsTimeShort;
             try
             {
                 await step().ConfigureAwait(false);
