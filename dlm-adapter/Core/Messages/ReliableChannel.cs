@@ -103,11 +103,12 @@ internal sealed class ReliableChannel(LockSpaceView view)
     }
 
     /// <summary>Sends everything again that the peer has not acknowledged.</summary>
+    /// <remarks>Releases are never held back, so any number may wait. Those beyond the window follow in parts.</remarks>
     public void ResendAll(MemberId peer)
     {
         if (_links.TryGetValue(peer, out PeerLink? link))
         {
-            Resend(link, int.MaxValue);
+            Resend(link, Math.Max(view.Options.MaxUnacknowledged, PeerLink.ResendOnTimeout));
         }
     }
 

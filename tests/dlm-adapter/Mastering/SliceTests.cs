@@ -29,6 +29,28 @@ public sealed class SliceTests
     }
 
     [Fact]
+    public void Releases_that_waited_for_a_link_are_sent_again_in_parts()
+    {
+        const int Window = 2 * PeerLink.ResendOnTimeout;
+        LockSpaceDriver space = new(MasteringPolicy.LowestSlot);
+        space.Options = space.Options with { MaxUnacknowledged = Window };
+        space.Add(1, 0);
+        space.Add(2, 1);
+        space.Started();
+        List<LockId> held = [.. Enumerable.Range(0, 5 * Window).Select(each => space.Request(2, $"r{each}", LockMode.EX))];
+        space.DeliverAll();
+        Assert.Equal(held.Count, space[1].Counters.MasteredLocks);
+        held.ForEach(id => space.Unlock(id));
+        space.LoseAll();
+
+        space.AfterInput = core => Assert.InRange(core.Effects.Messages.Count, 0, Window);
+        space.Do(2, core => core.PeerReset(new(1), space.Now));
+        space.DeliverAll();
+
+        Assert.Equal(0, space[1].Counters.MasteredLocks);
+    }
+
+    [Fact]
     public void An_index_rehashes_few_entries_at_a_time_as_it_grows_and_shrinks()
     {
         const int Entries = 50_000;
