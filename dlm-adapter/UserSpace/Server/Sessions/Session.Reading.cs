@@ -8,7 +8,7 @@ namespace Cluster.Locks.UserSpace.Server;
 /// </content>
 internal sealed partial class Session
 {
-    // The release of a parent looks at each lock of its session.
+    // The release of a parent looks at each lock of its tree, which may be all of its session.
     private const int MaxLocksVisitedOnLoop = 1000;
 
     private ValueTask<bool> EnterAndHandleAsync(ClientMessage message)
@@ -34,7 +34,7 @@ internal sealed partial class Session
 
     private bool MayTakeLong(ClientMessage message) =>
         message.GetOrphans is not null
-        || (client.Locks > MaxLocksVisitedOnLoop && message.ReleaseLock is { } asked && Find(asked.Lock)?.SubLocks is not null);
+        || (client.Locks > MaxLocksVisitedOnLoop && message.ReleaseLock is { } asked && Find(asked.Lock)?.SubLocks?.Count > 0);
 
     private Task<bool> QueueAsync(ClientMessage message) =>
         Space.GateQueue.RunAsync(() => HandleAsync(message).AsTask()).Unwrap();

@@ -36,6 +36,9 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     /// <summary>Locks held and requests in flight.</summary>
     public int Locks => _locks.Count;
 
+    /// <inheritdoc cref="SessionLocks.Visited"/>
+    public long LocksVisited => _locks.Visited;
+
     /// <summary>Whether the client has any lock, and not only asks for some.</summary>
     public bool HoldsAny => _locks.Any(each => IsHeld(each.Value));
 
@@ -238,12 +241,9 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             {
                 if (ForgetForRelease(request.Lock) is { } left)
                 {
-                    bool isParent = left.SubLocks is not null;
+                    SessionLock[] below = left.ListLocksBelow();
                     Space.Abandon(left, Process.Id, client.User!.CountLocks);
-                    if (isParent)
-                    {
-                        ForgetReleased();
-                    }
+                    ForgetReleased(below);
                 }
             }
 
@@ -260,12 +260,9 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         {
             if (ForgetForRelease(request.Lock) is { } released)
             {
-                bool isParent = released.SubLocks is not null;
+                SessionLock[] below = released.ListLocksBelow();
                 Space.Release(released, flags, value);
-                if (isParent)
-                {
-                    ForgetReleased();
-                }
+                ForgetReleased(below);
             }
         }
     }
@@ -275,13 +272,13 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         _isEnded && _locks.GetValueOrDefault(lockNumber)?.SubLocks is { Count: > 0 } ? null : Forget(lockNumber);
 
     // Sub-locks went with their parent.
-    private void ForgetReleased()
+    private void ForgetReleased(SessionLock[] below)
     {
-        foreach ((ulong number, SessionLock held) in _locks)
+        foreach (SessionLock held in below)
         {
             if (held.State == HostedLockState.Gone)
             {
-                Forget(number);
+                Forget(held.Number);
             }
         }
     }

@@ -84,6 +84,11 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         }
     }
 
+    /// <summary>Its sub-locks, and theirs. Under the space's gate.</summary>
+    public SessionLock[] ListLocksBelow() => SubLocks is { Count: > 0 } below
+        ? [.. below.Cast<SessionLock>().SelectMany(each => each.ListLocksBelow().Append(each))]
+        : [];
+
     /// <summary>An operator has ended it or a master has refused it, and its session goes on. Under the space's gate.</summary>
     public void NoteEnded() => (_rare ??= new()).IsEnded = true;
 

@@ -13,6 +13,9 @@ internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock
 
     public bool IsEmpty => Count == 0;
 
+    /// <summary>The steps of all enumerations so far, by which tests bound the work of a message.</summary>
+    public long Visited { get; private set; }
+
     /// <summary>Copied when the enumeration begins.</summary>
     public IEnumerable<SessionLock> Values => this.Select(each => each.Value).Reverse();
 
@@ -65,6 +68,7 @@ internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock
     {
         lock (_gate)
         {
+            Visited++;
             place = Math.Min(place, _map.Count) - 1;
             return place < 0 ? null : _map.At(place);
         }
