@@ -25,8 +25,8 @@ public sealed partial class LockSpaceCore
     /// <summary>Its locks, resources and directory entries. Any thread may read it, and it may lag.</summary>
     internal long EntryCount => (long)_requester.LockCount + _table.LockCount + _table.ResourceCount + _directory.Count;
 
-    /// <summary>How many releases wait for the end of a recovery or of a tree's move.</summary>
-    internal int KeptReleases => _requester.KeptReleases;
+    /// <summary>The releases that wait for a recovery or a tree's move, and what this master has deferred.</summary>
+    internal int KeptOperations => _requester.KeptReleases + _master.DeferredCount;
 
     /// <summary>How many of the resources mastered here have somebody waiting for them.</summary>
     public int ContendedCount => _table.ContendedCount;

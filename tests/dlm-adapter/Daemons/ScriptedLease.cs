@@ -9,9 +9,12 @@ internal sealed class ScriptedLease(InMemoryLease inner) : ILease
 {
     private volatile bool _ended;
 
-    public MonotonicTime Deadline => inner.Deadline;
+    /// <summary>Replaces the deadline. lockd reads the real clock, which <see cref="RunOut"/> does not advance.</summary>
+    public Func<MonotonicTime>? RealDeadline { get; set; }
 
-    public bool IsHeld => !_ended && inner.IsHeld;
+    public MonotonicTime Deadline => RealDeadline?.Invoke() ?? inner.Deadline;
+
+    public bool IsHeld => !_ended && inner.IsHeld && (RealDeadline is null || inner.ReadClock() < Deadline);
 
     public bool IsOverdue { get; set; }
 

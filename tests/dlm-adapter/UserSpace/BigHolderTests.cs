@@ -119,13 +119,66 @@ public sealed class BigHolderTests : IAsyncDisposable
             _lockds.Cluster.Restart("s", "a test");
             Assert.True(SpinWait.SpinUntil(() => host.Core.State == Mastering.LockSpaceState.Recovering, 30_000));
             closed = holder.DisposeAsync().AsTask();
-            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptReleases > 0, 30_000));
+            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptOperations > 0, 30_000));
 
-            Assert.False(SpinWait.SpinUntil(() => host.Core.KeptReleases > 2 * LockSpaceHost.SliceSize, 300));
+            Assert.False(SpinWait.SpinUntil(() => host.Core.KeptOperations > 2 * LockSpaceHost.SliceSize, 300));
         }
 
         await Eventually.Ends(LockManyAsync(other, LockMode.EX), "all its locks");
         await Eventually.Ends(closed, "the close");
+    }
+
+    [Fact]
+    public async Task Its_releases_do_not_pile_up_for_the_step_that_renews_the_lease()
+    {
+        TimeSpan term = TimeSpan.FromSeconds(1);
+        Lockd lockd = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] }, membership =>
+        {
+            KeepRenewing();
+            return membership;
+        });
+        LockdClient holder = await _lockds.ConnectAsync(0, "s");
+        await LockManyAsync(holder, LockMode.EX);
+        LockSpaceHost host = lockd.Hosts.Single();
+        lock (host.Gate)
+        {
+            var last = _lockds.Nodes[0].Lease.Deadline;
+            _lockds.Nodes[0].Lease.RealDeadline = () => last;
+        }
+
+        await Eventually.Holds(() => !host.IsLeaseHeld, "the lease to run out");
+        Task closed = holder.DisposeAsync().AsTask();
+        Assert.True(SpinWait.SpinUntil(() => host.Core.Counters.Deferred > 0, 30_000));
+        Assert.False(SpinWait.SpinUntil(() => host.Core.Counters.Deferred > 2 * LockSpaceHost.SliceSize, 300));
+        KeepRenewing();
+
+        await Eventually.Ends(LockManyAsync(await _lockds.ConnectAsync(0, "s"), LockMode.EX), "all its locks");
+        await Eventually.Ends(closed, "the close");
+
+        void KeepRenewing() => _lockds.Nodes[0].Lease.RealDeadline = () => _lockds.Nodes[0].Now + term;
+    }
+
+    [Fact]
+    public async Task The_release_of_a_parent_forgets_its_tree_and_visits_none_of_its_other_locks()
+    {
+        Lockd lockd = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        LockdClient holder = await _lockds.ConnectAsync(0, "s");
+        await LockManyAsync(holder, LockMode.EX);
+        LockSpaceHost host = lockd.Hosts.Single();
+        Session session;
+        lock (host.Gate)
+        {
+            session = ((SessionLock)host.Users.Find(new(host.Core.Self, 1))!).Session;
+        }
+
+        long before = session.LocksVisited;
+        Contract.HeldLock parent = await holder.LockAsync("parent", LockMode.EX);
+        await (await parent.LockAsync("child", LockMode.EX)).LockAsync("grandchild", LockMode.EX);
+        await parent.DisposeAsync();
+        await holder.LockAsync("parent", LockMode.EX);
+
+        Assert.Equal(Count + 1, session.Locks);
+        Assert.InRange(session.LocksVisited - before, 0, LockSpaceHost.SliceSize);
     }
 
     [Theory]
@@ -150,10 +203,10 @@ public sealed class BigHolderTests : IAsyncDisposable
             node.Others.Cluster.Restart("s", "a test");
             Assert.True(SpinWait.SpinUntil(() => host.Core.State == Mastering.LockSpaceState.Recovering, 30_000));
             closed = Task.WhenAll(holders.Select(holder => holder.DisposeAsync().AsTask()));
-            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptReleases >= holders.Length * LockSpaceHost.SliceSize, 30_000));
+            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptOperations >= holders.Length * LockSpaceHost.SliceSize, 30_000));
 
             // A pause lasts 5 s.
-            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptReleases > 3 * LockSpaceHost.SliceSize, 4000));
+            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptOperations > 3 * LockSpaceHost.SliceSize, 4000));
         }
 
         await Eventually.Ends(closed, "the close");

@@ -3,8 +3,8 @@ using Cluster.Locks.Hosting;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// Holds up the release of one closed session's locks while a recovery keeps releases back, because it sends them all in the
-/// step that ends it. For one thread.
+/// Holds up the release of one closed session's locks while operations wait for the end of a recovery or for the lease, because
+/// one step carries them all out. For one thread.
 /// </summary>
 internal sealed class ReleasePause(ServedSpace space) : IDisposable
 {
@@ -16,8 +16,9 @@ internal sealed class ReleasePause(ServedSpace space) : IDisposable
     /// <summary>Under the gate, before a slice.</summary>
     public bool IsDue()
     {
-        if (space.Host.Core.KeptReleases < LockSpaceHost.SliceSize || space.Host.IsEnded)
+        if (space.Host.Core.KeptOperations < LockSpaceHost.SliceSize || space.Host.IsEnded)
         {
+            Dispose();
             return false;
         }
 
@@ -29,6 +30,7 @@ internal sealed class ReleasePause(ServedSpace space) : IDisposable
     {
         if (_untilMs is not null)
         {
+            _untilMs = null;
             space.PauseTurn.Exit();
         }
     }

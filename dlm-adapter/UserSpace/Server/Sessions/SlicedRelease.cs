@@ -29,7 +29,7 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
 
         try
         {
-            _persistent = [.. locks.Select(each => each.Value).Where(each => each.IsPersistent).Reverse()];
+            _persistent = [.. locks.Select(each => each.Value).Where(each => each.IsPersistent).Distinct().Reverse()];
             lock (space.Host.Gate)
             {
                 close(_persistent);
