@@ -80,6 +80,43 @@ public sealed class ExportCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task An_export_takes_back_later_votes_and_labels_but_no_cordon()
+    {
+        await using ApiFixture api = await StartAsync();
+        string export = await RunAsync(api, "export");
+        string later = _bench.Write("later.yaml", """
+            devices: []
+            nodes:
+              n2: { votes: 2, labels: { rack: "7", kubernetes-cordoned: "true" } }
+            """);
+        await RunAsync(api, "device", "apply", "-f", later, "--who", "ada");
+
+        await ApplyAsync(api, export);
+
+        Assert.Equal(export, await RunAsync(api, "export"));
+        Assert.Contains("kubernetes-cordoned", await RunAsync(api, "nodes", "show", "n2", "--json"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_unmanaged_service_is_named_and_does_not_start_in_a_new_cluster()
+    {
+        await using ApiFixture first = await StartAsync();
+        await using ApiFixture second = await StartAsync();
+        await ApplyAsync(first, Everything.Replace("stopped: true", "stopped: false", StringComparison.Ordinal));
+        await RunAsync(first, "service", "unmanage", "web", "--who", "ada");
+        long writes = first.Cluster.Submitted;
+
+        ProcessResult export = await _bench.RunAsync("export", "-e", first.Address.ToString());
+        await ApplyAsync(first, export.Output);
+        await ApplyAsync(second, export.Output);
+
+        Assert.Contains("service web is unmanaged", export.Error, StringComparison.Ordinal);
+        Assert.Equal(writes, first.Cluster.Submitted);
+        Assert.False((await second.Cluster.ReadServicesAsync(default)).Services[0].Definition.Enabled);
+        Assert.Equal(export.Output, await RunAsync(second, "export"));
+    }
+
+    [Fact]
     public async Task A_password_among_the_arguments_is_left_out_and_the_gap_is_refused()
     {
         await using ApiFixture api = await StartAsync();
