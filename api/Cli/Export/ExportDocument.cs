@@ -20,6 +20,9 @@ internal sealed class ExportDocument
     public static SettingsValues Explicit(SettingsValues given) =>
         SettingsKeys.With(new SettingsValues { Timing = new() { ToleranceMs = 0 } }, given);
 
+    /// <summary>These labels mark work that is under way. They are not exported, and a file does not remove them.</summary>
+    public static bool IsStateLabel(string key) => key is NodeLabels.UpgradeHold or NodeLabels.Cordoned or NodeLabels.Replacing;
+
     public void AddSettings(SettingsValues given) =>
         Root[ExportFile.Settings] = Spelled(JsonSerializer.SerializeToNode(Explicit(given), ApiJson.Default.SettingsValues)!, "");
 
@@ -34,17 +37,18 @@ internal sealed class ExportDocument
             .GroupBy(each => each.Selector.ToJsonString())
             .OrderBy(same => same.Key, StringComparer.Ordinal)
             .Select(same => WithLevels(same.First().Selector, same.Select(each => each.Entry))));
-        Root["nodes"] = Pruned(MapOf(nodes.Select(node => KeyValuePair.Create(node.Name, node)), Properties));
+        Root["nodes"] = MapOf(nodes.Select(node => KeyValuePair.Create(node.Name, node)), Properties);
     }
 
     public void AddServices(IEnumerable<ServiceDocument> services) =>
         Root[ExportFile.Services] = MapOf(services.Select(service => KeyValuePair.Create(service.Name, service)), Service);
 
-    private static JsonObject Properties(NodeDocument node) => Pruned(new JsonObject
+    /// <summary>Defaults are written too, because a file leaves alone what it does not name.</summary>
+    private static JsonObject Properties(NodeDocument node) => new()
     {
-        ["votes"] = node.Votes > 1 ? JsonValue.Create(node.Votes) : null,
-        ["labels"] = MapOf(node.Labels.Where(label => label.Key != NodeLabels.UpgradeHold), Text),
-    });
+        ["votes"] = node.Votes,
+        ["labels"] = MapOf(node.Labels.Where(label => !IsStateLabel(label.Key)), Text),
+    };
 
     private static IEnumerable<JsonObject> Selectors(FenceTargetsDocument targets) => targets.Names
         .Select(name => new JsonObject { ["targets"] = Texts([name]) })
@@ -106,7 +110,13 @@ internal sealed class ExportDocument
 
     private JsonObject Service(ServiceDocument service)
     {
-        ServiceSpec spec = service.Definition.Spec with { Stopped = service.Definition.Enabled ? null : true };
+        bool isUnmanaged = service.Definition.Unmanaged == true;
+        if (isUnmanaged)
+        {
+            Warnings.Add($"service {service.Name} is unmanaged; it is exported as stopped, so that no new cluster starts it");
+        }
+
+        ServiceSpec spec = service.Definition.Spec with { Stopped = service.Definition.Enabled && !isUnmanaged ? null : true };
         return Spelled(JsonSerializer.SerializeToNode(spec, ApiJson.Default.ServiceSpec)!, $"service {service.Name}");
     }
 

@@ -1,6 +1,6 @@
+using Cluster.Api.Cli.Export;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Setup;
 
@@ -37,10 +37,8 @@ internal sealed record FencingPlan(FencingLayout Wanted, IReadOnlyList<FencingSt
         {
             Devices = devices,
             Topology = file.Topology,
-            Labels =
-                old.Labels.ToDictionary(
-                    node => node.Key,
-                    node => UpgradeProgress.KeepHold(node.Value, file.Nodes.GetValueOrDefault(node.Key)?.Labels) ?? node.Value),
+            Labels = old.Labels.ToDictionary(
+                node => node.Key, node => LabelsAfter(node.Value, file.Nodes.GetValueOrDefault(node.Key)?.Labels)),
         };
         List<FencingStep> steps = FencingOrder.Of(old, wanted, trial.Blocked);
         steps.AddRange(
@@ -57,6 +55,11 @@ internal sealed record FencingPlan(FencingLayout Wanted, IReadOnlyList<FencingSt
         trial.ThrowIfRefused();
         return new FencingPlan(wanted, steps, [.. trial.Warnings, .. WarningsOf(wanted, cluster.Nodes)]);
     }
+
+    private static IReadOnlyDictionary<string, string> LabelsAfter(
+        IReadOnlyDictionary<string, string> present, IReadOnlyDictionary<string, string>? given) => given is null
+            ? present
+            : present.Where(label => ExportDocument.IsStateLabel(label.Key)).UnionBy(given, label => label.Key).ToDictionary();
 
     private static IEnumerable<string> WarningsOf(FencingLayout wanted, IReadOnlyList<NodeDocument> nodes)
     {
