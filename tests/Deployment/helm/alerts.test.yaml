@@ -405,6 +405,23 @@ tests:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30s, exp_samples: [] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [{ labels: '{alertname="ClusterLogInTrouble"}', value: 1 }] }
 
+  - name: an alert about one daemon names its node, and fires even if the name is unknown
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",instance="a"}', values: '1x10' }
+      - { series: 'cluster_quorate{job="cluster",instance="b"}', values: '0x10' }
+      - { series: 'cluster_log_trouble{job="cluster",instance="a"}', values: '1x10' }
+      - { series: 'cluster_log_trouble{job="cluster",instance="c"}', values: '1x10' }
+      - { series: 'cluster_build_info{job="cluster",instance="a",node="n1",version="0.8.0"}', values: '1x10' }
+      - { series: 'cluster_build_info{job="cluster",instance="b",node="n2",version="0.8.0"}', values: '1 stale' }
+    promql_expr_test:
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="ClusterLogInTrouble",subject="n1"}', value: 1 }
+          - { labels: '{alertname="ClusterLogInTrouble"}', value: 1 }
+          - { labels: '{alertname="ClusterNodeWithoutQuorum",subject="n2"}', value: 1 }
+
   - name: the certificate expires in twenty days
     interval: 30s
     input_series:

@@ -28,6 +28,19 @@ public sealed partial class AlertRulesTests
     }
 
     [Fact]
+    public async Task Only_a_fault_of_the_whole_cluster_inhibits_alerts_about_another_subject()
+    {
+        // Each target of the last three still has an alert of its own: the source, or the item fence-not-ready.
+        const string Allowed = "= \"(Cluster(NoQuorum|CommitsStalled|NodeWithoutQuorum|FencingHeldBack)|no-fence-device)\"";
+        string routes = await File.ReadAllTextAsync(MetricsPage.InRepository("helm/cluster/files/alertmanager.yaml"));
+        string[] rules = routes.Split("- source_matchers: ")[1..];
+        Assert.NotEmpty(rules);
+        Assert.All(
+            rules.Where(rule => !rule.Contains("equal: [job, namespace, subject]", StringComparison.Ordinal)),
+            rule => Assert.Matches(Allowed, rule.Split('\n')[0]));
+    }
+
+    [Fact]
     [CpuBound]
     public async Task Each_alert_fires_when_it_should_and_only_then()
     {

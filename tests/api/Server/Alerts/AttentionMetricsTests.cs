@@ -31,6 +31,20 @@ public sealed class AttentionMetricsTests
         }
     }
 
+    [Theory]
+    [InlineData(AttentionCauses.Bootstrap)]
+    [InlineData(AttentionCauses.NotJoined)]
+    [InlineData(AttentionCauses.JoinRefused)]
+    public async Task A_node_that_can_t_join_is_the_subject_of_its_series(string cause)
+    {
+        ClusterDocument healthy = await BadStates.Healthy().ReadAsync(default);
+        ClusterDocument view =
+            healthy with { Attention = [AttentionDocument.Of(AttentionSeverity.Serious, cause, "quorum", "", null, "")] };
+        Dictionary<string, object?> labels = new(Assert.Single(AttentionMetrics.Items(view)).Tags.ToArray());
+
+        Assert.Equal(view.AnsweredBy, $"{labels["subject"]}");
+    }
+
     [Fact]
     public async Task Every_bad_state_has_a_cause_unless_it_is_planned()
     {
