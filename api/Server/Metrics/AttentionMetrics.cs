@@ -15,7 +15,7 @@ internal static class AttentionMetrics
     {
         var roles = new AttentionRoles(view);
         return view.Attention
-            .Select(item => (item.Cause, item.Subject, item.Severity, Role: roles.Of(item)))
+            .Select(item => (item.Cause, Subject: SubjectOf(item, view), item.Severity, Role: roles.Of(item)))
             .Distinct()
             .Select(item => new Measurement<int>(
                 1,
@@ -41,6 +41,12 @@ internal static class AttentionMetrics
         where now - (fence.ClosedAt ?? now) < s_recent || IsStillFenced(view, fence)
         select new Measurement<int>(
             1, Label("node", fence.Node), Label("operation", fence.Id.ToString(CultureInfo.InvariantCulture)));
+
+    // The status files these under the quorum. An alert must name the node, so that it inhibits none about another.
+    private static string SubjectOf(AttentionDocument item, ClusterDocument view) =>
+        item.Cause is AttentionCauses.Bootstrap or AttentionCauses.NotJoined or AttentionCauses.JoinRefused
+            ? view.AnsweredBy
+            : item.Subject;
 
     // A machine that its watchdog has reset can rejoin before the evidence is due. One entry then closes the fence and admits it.
     private static bool EndedByReturn(ClusterDocument view, FenceOperationDocument fence) =>
