@@ -64,27 +64,39 @@ public sealed class NotificationTests
     {
         Assert.SkipUnless(AlertStack.Installed, AlertStack.Missing);
         ReleasedBuild release = await ReleasedBuild.GetAsync(ReleaseHistory.V080);
-        await using WorkingCluster cluster = new(3, release.Programs);
-        await cluster.StartAsync();
-        await using AlertStack alerts = AlertStack.StartWithShippedRoutes(cluster.Nodes.Select(node => node.ApiPort));
-        await Eventually.Holds(alerts.SeesAllAsync, "Prometheus to see all nodes", alerts.Log);
+        static string AtBoot(string old, string next) => $"\"$([ -e upgraded ] && echo '{next}' || echo '{old}')\"";
+        await ExpectWithAsync(
+            options => options with
+            {
+                DaemonCommand = _ => AtBoot(release.Programs.Clusterd, ProgramPaths.Clusterd),
+                LockdCommand = _ => AtBoot(release.Programs.Lockd, ProgramPaths.Lockd),
+            },
+            async cluster =>
+            {
+                foreach (NodeDefinition node in cluster.Nodes)
+                {
+                    node.Power.Shutdown();
+                    await Eventually.Holds(() => !node.Power.IsOn, $"{node.Name} to be off");
+                    await File.WriteAllTextAsync(Path.Combine(node.Folder, "upgraded"), "");
+                    node.Power.On();
+                    await cluster.AllUpAsync();
 
-        foreach (Node node in cluster.Nodes)
-        {
-            await cluster.RestartAsync(node, ProgramSet.Current);
-        }
-
-        // These nodes have no fence devices, before the upgrade and after it.
-        await Task.Delay(AlertStack.Scaled(TimeSpan.FromMinutes(6)));
-        Assert.NotEmpty(alerts.Notifications);
-        Assert.All(alerts.Notifications, each => Assert.Matches("^ClusterFencingNotReady | no-fence-device$", each));
+                    // The releases run side by side for longer than a warning waits.
+                    await Task.Delay(node.Name == "n1" ? AlertStack.Scaled(TimeSpan.FromMinutes(4)) : TimeSpan.Zero);
+                }
+            },
+            []);
     }
 
-    private static async Task ExpectAsync(Func<RunningCluster, Task> act, params string[] expected)
+    private static Task ExpectAsync(Func<RunningCluster, Task> act, params string[] expected) =>
+        ExpectWithAsync(options => options, act, expected);
+
+    private static async Task ExpectWithAsync(
+        Func<LocalClusterOptions, LocalClusterOptions> change, Func<RunningCluster, Task> act, string[] expected)
     {
         Assert.SkipUnless(AlertStack.Installed, AlertStack.Missing);
         await using RunningCluster cluster =
-            await RunningCluster.StartAsync(options => options with { WithLockd = true, AttemptDeadline = "8s" });
+            await RunningCluster.StartAsync(options => change(options) with { WithLockd = true, AttemptDeadline = "8s" });
         await using AlertStack alerts = AlertStack.StartWithShippedRoutes(cluster.Nodes.Select(node => node.ApiPort));
         await Eventually.Holds(alerts.SeesAllAsync, "Prometheus to see all nodes", alerts.Log);
 
