@@ -367,7 +367,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires"
-          description: In {{ $value | humanizeDuration }} other nodes, or those who use its API, refuse new connections to this one. Make the next certificate, for the same hosts ('clusterctl pki renew'), and move it over the old one; nothing is restarted.
+          description: In {{ $value | humanizeDuration }} other nodes, or those who use its API, refuse new connections to this one. Run 'clusterctl pki renew-all' where the CA is, or 'clusterctl pki renew' for a separate certificate of the API; nothing is restarted.
           runbook_url: docs/alerts.md#clustercertificateexpiring
 
       - alert: ClusterClockOff
