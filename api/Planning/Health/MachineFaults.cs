@@ -24,7 +24,8 @@ public static class MachineFaults
                 self,
                 $"the certificate of {self} has expired",
                 string.Create(CultureInfo.InvariantCulture, $"since {end:u}, a link that breaks does not come back"),
-                $"renew it (clusterctl pki renew {self}.crt --ca DIR --out DIR) and move the new files over the old ones");
+                $"where the CA is, run 'clusterctl pki renew-all --ca DIR --ssh root@{self}'; without quorum, name every node "
+                    + "and add --without-quorum");
         }
 
         if (condition.LogTrouble is { } trouble)

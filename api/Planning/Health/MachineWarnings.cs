@@ -102,8 +102,8 @@ public static class MachineWarnings
             days <= 0
                 ? $"the certificate of {owner} has expired: callers refuse it"
                 : Invariant($"the certificate of {owner} expires in {days:0.0} days"),
-            $"make a new one (clusterctl pki renew {node}.crt --ca DIR --out DIR) and move its files over the old ones; "
-                + "nothing is restarted");
+            $"where the CA is, run 'clusterctl pki renew-all --ca DIR --ssh root@{node}', or 'clusterctl pki renew' for a "
+                + "separate certificate of the API; nothing is restarted");
 
     private static WarningDocument PlainLinks(string nodes) => new(
         WarningCauses.PlainLinks,

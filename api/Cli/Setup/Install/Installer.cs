@@ -36,7 +36,8 @@ internal sealed class Installer(NodePlaces places, DaemonCheck check)
                 throw new CliException(
                     ExitCode.Refused,
                     $"Nothing was changed: {string.Join(", ", differing)} in {places.Configuration} would be overwritten. "
-                    + "Add --replace to do that; the present files are then kept in a backup folder.");
+                    + "Add --replace to do that; the present files are then kept in a backup folder. An old share "
+                    + "would bring back the certificate and the passwords that it was made with.");
             }
 
             string? backup = differing.Length > 0 ? BackUp(differing) : null;
