@@ -415,12 +415,14 @@ tests:
       - { series: 'cluster_build_info{job="cluster",instance="a",node="n1",version="0.8.0"}', values: '1x10' }
       - { series: 'cluster_build_info{job="cluster",instance="b",node="n2",version="0.8.0"}', values: '1 stale' }
     promql_expr_test:
-      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing"})'
+      - expr: 'count by (alertname, subject) (ALERTS{alertstate="firing",instance!="c"})'
         eval_time: 3m
         exp_samples:
           - { labels: '{alertname="ClusterLogInTrouble",subject="n1"}', value: 1 }
-          - { labels: '{alertname="ClusterLogInTrouble"}', value: 1 }
           - { labels: '{alertname="ClusterNodeWithoutQuorum",subject="n2"}', value: 1 }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing",instance="c"})'
+        eval_time: 3m
+        exp_samples: [{ labels: '{alertname="ClusterLogInTrouble"}', value: 1 }]
 
   - name: the certificate expires in twenty days
     interval: 30s
