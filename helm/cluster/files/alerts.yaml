@@ -47,7 +47,7 @@ groups:
           unless on (job, namespace) time() - (cluster_shutdown_timestamp_seconds > 0) < 300
         for: 1m
         # The name of the instance's node, for the inhibit rules. Unlike a join, a lookup that finds nothing loses no alert.
-        labels: { subject: &self '{{ with printf "last_over_time(cluster_build_info{job=%q,namespace=%q,instance=%q}[10m])" $labels.job $labels.namespace $labels.instance | query }}{{ . | first | label "node" }}{{ end }}', severity: warning }
+        labels: { severity: warning, subject: &self '{{ with printf "last_over_time(cluster_build_info{job=%q,namespace=%q,instance=%q}[10m])" $labels.job $labels.namespace $labels.instance | query }}{{ . | first | label "node" }}{{ end }}' }
         annotations:
           summary: "{{ $labels.instance }} is cut off from the majority"
           description: clusterd on {{ $labels.instance }} runs, but has no lease while others have quorum. Run 'clusterctl status' and 'clusterctl links' there.
@@ -211,7 +211,7 @@ groups:
         expr: |
           cluster_watchdog_petted == 0
           unless (cluster_tolerance_seconds > 0 and cluster_watchdog_margin_seconds > cluster_watchdog_timeout_seconds / 2)
-        labels: { subject: *self, severity: critical }
+        labels: { severity: critical, subject: *self }
         annotations:
           summary: "{{ $labels.instance }} is about to be reset by its watchdog"
           description: clusterd does not pet the watchdog any more, because the node has lost its lease, or no longer reads its poison-pill devices, or was sent a pill. Run 'clusterctl status' there; it shows which.
@@ -338,7 +338,7 @@ groups:
       - alert: ClusterDiskSlow
         expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(cluster_log_sync_duration_seconds_bucket[5m]))) > 0.1
         for: 10m
-        labels: { subject: *self, severity: warning }
+        labels: { severity: warning, subject: *self }
         annotations:
           summary: "The disk of {{ $labels.instance }} is slow"
           description: The p99 latency of log syncs is {{ $value | humanizeDuration }}. Every change to the cluster waits for a sync. Find what else uses the disk, or give the data folder one of its own.
@@ -347,7 +347,7 @@ groups:
       - alert: ClusterDiskFilling
         expr: cluster_data_filesystem_avail_bytes / cluster_data_filesystem_size_bytes < 0.1
         for: 5m
-        labels: { subject: *self, severity: warning }
+        labels: { severity: warning, subject: *self }
         annotations:
           summary: "The disk of {{ $labels.instance }} fills up"
           description: Only {{ $value | humanizePercentage }} of the file system of the data folder is free. When it is full, clusterd exits and the node is fenced. Make room.
@@ -355,7 +355,7 @@ groups:
 
       - alert: ClusterLogInTrouble
         expr: cluster_log_trouble == 1
-        labels: { subject: *self, severity: critical }
+        labels: { severity: critical, subject: *self }
         annotations:
           summary: "{{ $labels.instance }} can't extend its log"
           description: The log's next file can't be prepared, most likely because the disk is full. When the present one is used up, clusterd exits and the node is fenced. Make room now; the daemon's log names the folder.
@@ -373,7 +373,7 @@ groups:
       - alert: ClusterClockOff
         expr: abs(cluster_clock_rate_ratio - 1) > 0.02
         for: 1m
-        labels: { subject: *self, severity: warning }
+        labels: { severity: warning, subject: *self }
         annotations:
           summary: "The clock of {{ $labels.instance }} runs at the wrong rate"
           description: A time service corrects the clock so fast that leases may soon not be safe. Limit it ('maxslewrate 1000' in chrony.conf), and see why the clock was so wrong.
