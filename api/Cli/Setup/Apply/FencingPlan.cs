@@ -16,8 +16,12 @@ internal sealed record FencingPlan(FencingLayout Wanted, IReadOnlyList<FencingSt
     {
         FencingLayout old = cluster.Layout;
         var trial = new Trial(cluster, cancellation);
-        trial.Errors.AddRange(file.Nodes.Keys.Except(old.Nodes).Select(name =>
-            $"nodes.{name}: the cluster has no such node. Its nodes are {string.Join(", ", old.Nodes)}."));
+        foreach (string name in file.Nodes.Keys.Except(old.Nodes))
+        {
+            // An export lists every node with its defaults, and must still apply after one was removed.
+            (file.Nodes[name] is { Votes: 1, Labels.Count: 0 } ? trial.Warnings : trial.Errors)
+                .Add($"nodes.{name}: the cluster has no such node. Its nodes are {string.Join(", ", old.Nodes)}.");
+        }
 
         // A device that is as the file has it is not written: that would clear what the cluster has found against it.
         var devices = new SortedDictionary<string, FenceDeviceSpec>(StringComparer.Ordinal);

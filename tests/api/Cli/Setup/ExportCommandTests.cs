@@ -97,6 +97,20 @@ public sealed class ExportCommandTests : IDisposable
         Assert.Contains("kubernetes-cordoned", await RunAsync(api, "nodes", "show", "n2", "--json"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task The_entry_of_a_removed_node_is_refused_only_if_it_sets_something(int votes, bool isApplied)
+    {
+        await using ApiFixture api = await StartAsync();
+        string file = _bench.Write("old.yaml", $"devices: []\nnodes:\n  gone: {{ votes: {votes}, labels: {{}} }}\n");
+
+        ProcessResult result = await _bench.RunAsync("device", "apply", "-f", file, "--who", "ada", "-e", api.Address.ToString());
+
+        Assert.Equal(isApplied, result.ExitCode == 0);
+        Assert.Contains("nodes.gone: the cluster has no such node", result.Output + result.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_unmanaged_service_is_named_and_does_not_start_in_a_new_cluster()
     {
