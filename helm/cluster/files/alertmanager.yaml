@@ -34,7 +34,7 @@ inhibit_rules:
   - source_matchers: ['alertname =~ "Cluster(NodeFenced|FencingFailing|NodeSuspect)"']
     target_matchers: ['alertname = "ClusterNodeWithoutQuorum"']
     equal: [job, namespace, subject]
-  - source_matchers: ['alertname = "ClusterWorkStopped"', 'cause =~ "node-down|fencing-held|join-refused|not-joined|bootstrap"']
+  - source_matchers: ['alertname =~ "Cluster(WorkStopped|NeedsAttention)"', 'cause =~ "node-down|fencing-held|join-refused|not-joined|bootstrap"']
     target_matchers: ['alertname = "ClusterNodeWithoutQuorum"']
     equal: [job, namespace, subject]
   - source_matchers: ['alertname =~ "Cluster(NodeFenced|FencingFailing)"']
