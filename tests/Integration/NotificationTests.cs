@@ -73,6 +73,7 @@ public sealed class NotificationTests
             },
             async cluster =>
             {
+                uint former = (await cluster.AllUpAsync()).FeatureLevel;
                 foreach (NodeDefinition node in cluster.Nodes)
                 {
                     node.Power.Shutdown();
@@ -84,6 +85,8 @@ public sealed class NotificationTests
                     // The releases run side by side for longer than a warning waits.
                     await Task.Delay(node.Name == "n1" ? AlertStack.Scaled(TimeSpan.FromMinutes(4)) : TimeSpan.Zero);
                 }
+
+                await cluster.UntilAsync("the feature level has risen", cluster.Nodes, seen => seen.FeatureLevel > former);
             },
             []);
     }

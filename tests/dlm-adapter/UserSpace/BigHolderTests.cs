@@ -1,6 +1,7 @@
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Client;
+using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Locks.UserSpace.Server;
 
 namespace Cluster.Locks.UserSpace.Tests;
@@ -162,8 +163,17 @@ public sealed class BigHolderTests : IAsyncDisposable
     public async Task The_release_of_a_parent_forgets_its_tree_and_visits_none_of_its_other_locks()
     {
         Lockd lockd = await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
-        LockdClient holder = await _lockds.ConnectAsync(0, "s");
-        await LockManyAsync(holder, LockMode.EX);
+        await using RawClient raw = await RawClient.GreetedAsync(_lockds.SocketOf(0));
+        const ulong Parent = 2 * LockSpaceHost.SliceSize;
+        for (ulong number = 1; number <= Parent + 2; number++)
+        {
+            // The last two are a child and a grandchild.
+            TakeLock take = new() { Lock = number, Resource = $"r{number}", Mode = Mode.Ex };
+            take.Parent = number > Parent ? number - 1 : 0;
+            raw.Send(new ClientMessage { TakeLock = take });
+            Assert.NotNull((await raw.ReceiveAsync()).Granted);
+        }
+
         LockSpaceHost host = lockd.Hosts.Single();
         Session session;
         lock (host.Gate)
@@ -172,12 +182,10 @@ public sealed class BigHolderTests : IAsyncDisposable
         }
 
         long before = session.LocksVisited;
-        Contract.HeldLock parent = await holder.LockAsync("parent", LockMode.EX);
-        await (await parent.LockAsync("child", LockMode.EX)).LockAsync("grandchild", LockMode.EX);
-        await parent.DisposeAsync();
-        await holder.LockAsync("parent", LockMode.EX);
+        raw.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = Parent } });
+        await raw.TakeAsync(Parent, $"r{Parent}", Mode.Ex);
 
-        Assert.Equal(Count + 1, session.Locks);
+        Assert.Equal((int)Parent, session.Locks);
         Assert.InRange(session.LocksVisited - before, 0, LockSpaceHost.SliceSize);
     }
 

@@ -139,7 +139,7 @@ public sealed class SwitchingTests : RedfishTest
         await Eventually.Holds(() => Faults.ConflictingOrders < int.MaxValue, "the first order to be refused");
 
         // Less than a second is left after this, however late it ends.
-        await Task.Delay(ShortDeadline.Length - TimeSpan.FromSeconds(0.95), TestContext.Current.CancellationToken);
+        await Task.Delay(ShortDeadline.Length - TimeSpan.FromSeconds(0.7), TestContext.Current.CancellationToken);
         Faults.BadAnswer = BadAnswer.Silence;
         Faults.BadPath = "/redfish/v1/Systems/System.1/Actions/ComputerSystem.Reset";
         HasFailed(await off, FenceFailure.Device, "409", "ResourceInUse");
