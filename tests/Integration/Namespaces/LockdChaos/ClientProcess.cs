@@ -28,6 +28,8 @@ internal sealed class ClientProcess : IDisposable
     /// <summary>Grows with every grant.</summary>
     public long Progress => new FileInfo(Journal).Length;
 
+    public bool HasExited => _process.HasExited;
+
     public int LateWrites => File.ReadLines(Log).Count(line => line == CounterClient.LateWrite);
 
     /// <summary>Returns when the client holds its lock, has read the counter, and waits for <see cref="ResumeAsync"/>.</summary>

@@ -45,14 +45,14 @@ public sealed class ContainmentChaosTests(ITestOutputHelper output)
         Log($"seed {seed}");
         long began = Stopwatch.GetTimestamp();
         Task time = WaitAsync(LockdRig.Setting("CLUSTER_CONTAINMENT_SECONDS", 600) * 1000);
-        Task restarts = RestartLockdsAsync(rig, new Random(seed), time);
+        Task restarts = RestartLockdsAsync(rig, new Random(seed), time, CheckHolder);
         Task faults = Task.WhenAll(restarts, CutNetworksAsync(cluster, new Random(~seed), restarts));
         Task<Interval[][]> asking = Task.WhenAll(cluster.Nodes.Select(node => Bystander.RunAsync(node, faults)));
         await faults;
         Interval[] waits = [.. (await Eventually.Ends(asking, "the grants of all unrelated names")).SelectMany(each => each)];
         double extraWait = Report(Interval.Since(began), waits);
 
-        Promise.Kept(rival.Progress == 0, "the lock of the paused holder was given away");
+        CheckHolder();
         Assert.True(await holder.SignalAsync("CONT"));
         await holder.ResumeAsync(TimeSpan.Zero, stop: false);
         await Eventually.Holds(() => rival.Progress > 0, "the lock of the resumed holder to pass on");
@@ -66,10 +66,18 @@ public sealed class ContainmentChaosTests(ITestOutputHelper output)
         Log("no member was expelled");
         Assert.InRange(_absences.Max(each => each.Seconds), 0, MaxAbsenceSeconds);
         Promise.Kept(extraWait <= MaxExtraWaitSeconds, $"an unrelated request waited {extraWait:0.00} s while every lockd ran");
+
+        // After each restart, so that the ends of the logs show the cause.
+        void CheckHolder()
+        {
+            bool isKept = rival.Progress == 0;
+            Assert.False(holder.HasExited, "the paused holder has exited");
+            Promise.Kept(isKept, "the lock of the paused holder was given away");
+        }
     }
 
     /// <summary>One lockd at a time, and first the paused holder's. It is away from the signal until the next is ready.</summary>
-    private async Task RestartLockdsAsync(LockdRig rig, Random random, Task until)
+    private async Task RestartLockdsAsync(LockdRig rig, Random random, Task until, Action check)
     {
         for (int round = 0; !until.IsCompleted || round < 4; round++)
         {
@@ -82,6 +90,7 @@ public sealed class ContainmentChaosTests(ITestOutputHelper output)
             await Eventually.Holds(() => victim.Starts > starts, $"the next lockd on {victim.Node.Name} to be ready");
             _absences.Add(Interval.Since(from));
             await rig.AllProgressAsync();
+            check();
         }
     }
 
