@@ -119,6 +119,8 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     /// <summary>Told of requests before the core gets them; set before the first one, or never.</summary>
     public IRequestObserver? Observer { get; set; }
 
+    public ILogger Logger => _logger;
+
     /// <summary>The lease's clock.</summary>
     public MonotonicTime Now => _options.Clock();
 

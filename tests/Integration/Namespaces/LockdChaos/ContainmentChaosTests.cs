@@ -72,7 +72,7 @@ public sealed class ContainmentChaosTests(ITestOutputHelper output)
         {
             bool isKept = rival.Progress == 0;
             Assert.False(holder.HasExited, "the paused holder has exited");
-            Promise.Kept(isKept, "the lock of the paused holder was given away");
+            Promise.Kept(isKept, $"the lock of the paused holder was given away: {File.ReadLines(rival.Journal).FirstOrDefault()}");
         }
     }
 

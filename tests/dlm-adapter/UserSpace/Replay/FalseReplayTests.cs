@@ -76,6 +76,7 @@ public sealed class FalseReplayTests
         LockEnded ended = (await faulty.Raw.ReceiveAsync()).LockEnded;
         Assert.Equal(2ul, ended.Lock);
         Assert.Contains("'r' was given away", ended.Reason, StringComparison.Ordinal);
+        Assert.Equal(1, cluster[1].Logger.Count(4315));
 
         Assert.NotNull((await faulty.ResumeAsync(locks)).Replayed);
         Assert.NotNull((await faulty.Raw.ReceiveAsync()).Draining);

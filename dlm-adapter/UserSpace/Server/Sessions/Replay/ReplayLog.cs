@@ -65,4 +65,7 @@ internal static partial class ReplayLog
 
     [LoggerMessage(4314, LogLevel.Warning, "Lock space {Space} waits until this lockd has restored its locks: {Reason}")]
     public static partial void HoldersWait(ILogger logger, string space, string reason);
+
+    [LoggerMessage(4315, LogLevel.Warning, "Process {ProcessId} has lost a lock in generation {Generation} of {Space}: {Reason}")]
+    public static partial void LockRefused(ILogger logger, int processId, ulong generation, string space, string reason);
 }
