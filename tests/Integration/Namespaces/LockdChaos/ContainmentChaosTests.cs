@@ -70,9 +70,9 @@ public sealed class ContainmentChaosTests(ITestOutputHelper output)
         // After each restart, so that the ends of the logs show the cause.
         void CheckHolder()
         {
-            bool isKept = rival.Progress == 0;
+            string? grant = File.ReadLines(rival.Journal).FirstOrDefault();
             Assert.False(holder.HasExited, "the paused holder has exited");
-            Promise.Kept(isKept, $"the lock of the paused holder was given away: {File.ReadLines(rival.Journal).FirstOrDefault()}");
+            Promise.Kept(grant is null, $"the lock of the paused holder was given away: {grant}");
         }
     }
 
