@@ -60,7 +60,7 @@ public sealed partial class AlertRulesTests
         string[] rules = (await File.ReadAllTextAsync(s_rules)).Split("- alert: ")[1..];
         foreach ((string name, string rule) in alerts.Zip(rules))
         {
-            Assert.Matches("severity: (critical|warning) ", rule);
+            Assert.Matches("severity: (critical|warning)[ ,]", rule);
             Assert.Matches(" summary: \\S", rule);
             Assert.Matches(" description: \\S", rule);
             Assert.Matches($" runbook_url: docs/alerts.md#{name.ToLowerInvariant()}\n", rule);
