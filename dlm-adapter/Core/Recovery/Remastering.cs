@@ -38,7 +38,7 @@ internal sealed class Remastering(
         var batches = new MessageBatches<AdoptedLock>(
             channel, view.Options.BatchSize, static full => new LockMessageBody.Holding(full));
         locks.BeginWalk();
-        foreach (int place in WorkSlice.Walk(() => locks.RouteCount, at => check.IsValid(locks.RouteAt(at)))
+        foreach (int place in WorkSlice.Each(locks.WalkRoutes(), route => check.IsValid(route))
             .Concat(TellMastersOfPacked(batches)))
         {
             yield return place;

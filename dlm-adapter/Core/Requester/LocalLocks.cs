@@ -13,8 +13,8 @@ internal sealed class LocalLocks(int unpacked)
     // For each new lock, so that packing keeps up with asking.
     private const int LooksForOne = 2;
 
-    private readonly GradualMap<ulong, LocalLock> _locks = new();
-    private readonly GradualMap<ResourceName, Route> _routes = new();
+    private readonly LargeMap<ulong, LocalLock> _locks = new();
+    private readonly LargeMap<ResourceName, Route> _routes = new();
     private readonly PackedTable<PackedHold> _packed = new();
 
     // Where to look next for one that may be packed; null: at the first.
@@ -25,8 +25,6 @@ internal sealed class LocalLocks(int unpacked)
     private bool _isWalking;
 
     public int Count => _locks.Count + _packed.Count;
-
-    public int RouteCount => _routes.Count;
 
     /// <summary>The locks, by number, whose release is kept back.</summary>
     public SortedSet<ulong> KeptReleases { get; } = [];
@@ -76,7 +74,8 @@ internal sealed class LocalLocks(int unpacked)
     public bool HasLockIn(ResourceName root) =>
         _routes.TryGetValue(root, out Route? route) ? route.Locks > 0 : _packed.Find(root) >= 0;
 
-    public Route RouteAt(int place) => _routes.At(place).Value;
+    /// <inheritdoc cref="LargeMap{TKey, TValue}.Walk"/>
+    public IEnumerable<Route> WalkRoutes() => _routes.Walk();
 
     /// <summary>No lock is packed until <see cref="NextOfWalk"/> has returned null, so that none escapes the walk.</summary>
     public void BeginWalk() => (_isWalking, _walked) = (true, null);

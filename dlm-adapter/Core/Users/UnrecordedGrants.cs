@@ -70,7 +70,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
     }
 
     /// <summary>Gives the core the held locks and the tokens that were used up, and adds the locks to the member's.</summary>
-    public void Record(GradualMap<LockId, HostedLock> locks)
+    public void Record(LargeMap<LockId, HostedLock> locks)
     {
         if (IsEmpty)
         {
@@ -98,7 +98,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
     /// <summary>
     /// The space ends, perhaps because the core has failed: adds the locks to the member's, under unused numbers.
     /// </summary>
-    public void HandOver(GradualMap<LockId, HostedLock> locks)
+    public void HandOver(LargeMap<LockId, HostedLock> locks)
     {
         for (int at = 0; at < Count; at++)
         {

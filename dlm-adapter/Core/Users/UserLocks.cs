@@ -14,7 +14,7 @@ internal sealed class UserLocks
     private const LockFlags OfOrphans = LockFlags.Persistent | LockFlags.Orphan;
 
     private readonly LockSpaceCore _core;
-    private readonly GradualMap<LockId, HostedLock> _locks = new();
+    private readonly LargeMap<LockId, HostedLock> _locks = new();
 
     public UserLocks(LockSpaceCore core, HostCounters counters, LockTableMutations orphanMutations = default)
     {

@@ -83,6 +83,34 @@ public sealed class SliceTests
     }
 
     [Fact]
+    public void A_walk_misses_no_entry_of_a_large_map_that_changes_meanwhile()
+    {
+        const int Entries = 2 * LargeMap<int, string>.FewEntries;
+        LargeMap<int, string> map = new();
+        int[] keys = [.. Enumerable.Range(0, Entries)];
+        Array.ForEach(keys, key => map.Add(key, $"{key}"));
+        new Random(1).Shuffle(keys);
+        Queue<int> leaving = new(keys[..(Entries / 2)]);
+        HashSet<string> seen = [];
+        foreach (string value in map.Walk())
+        {
+            if (seen.Add(value) && seen.Count % 2 == 0 && leaving.TryDequeue(out int key))
+            {
+                map.Remove(key);
+                map.Add(key + Entries, "added");
+                Assert.False(map.TryGetValue(key, out _));
+            }
+        }
+
+        Assert.Equal((Entries, Entries), (map.Count, map.Entries.Count()));
+        Assert.All(keys[(Entries / 2)..], key =>
+        {
+            Assert.True(seen.Contains($"{key}") && map.TryGetValue(key, out string? found) && found == $"{key}");
+            Assert.Throws<InvalidOperationException>(() => map.Add(key, "again"));
+        });
+    }
+
+    [Fact]
     public void Memory_is_given_back_once_after_many_locks_have_gone()
     {
         MemoryReturn memory = new();
