@@ -7,6 +7,8 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <content>The loss or release of some of the locks, for a client whose unrelated locks share a session.</content>
 internal sealed partial class Session
 {
+    private bool _hasLoggedRefusal;
+
     /// <summary>The locks and requests that an order selects by resource or alias; null if it is for the whole session.</summary>
     public SessionLock[]? LocksFor(LockQuestion order)
     {
@@ -62,6 +64,16 @@ internal sealed partial class Session
             }
 
             return held;
+        }
+    }
+
+    /// <summary>Logs only the first refused lock, because all of a million may be refused. Under the gate.</summary>
+    public void LogRefusal(string reason)
+    {
+        if (!_hasLoggedRefusal)
+        {
+            _hasLoggedRefusal = true;
+            ReplayLog.LockRefused(Space.Logger, Process.Id, Space.Core.Generation.Value, Space.Name, reason);
         }
     }
 

@@ -161,8 +161,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         // When the space ends, the session tells its client once for all locks. Otherwise a replayed lock was refused.
         if (!session.Space.Loss.IsLost)
         {
-            LockSpaceHost host = session.Space;
-            ReplayLog.LockRefused(host.Logger, session.Process.Id, host.Core.Generation.Value, host.Name, reason);
+            session.LogRefusal(reason);
             if (Held is { } refused)
             {
                 Record(refused, Operations);

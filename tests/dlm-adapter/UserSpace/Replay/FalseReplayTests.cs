@@ -76,7 +76,6 @@ public sealed class FalseReplayTests
         LockEnded ended = (await faulty.Raw.ReceiveAsync()).LockEnded;
         Assert.Equal(2ul, ended.Lock);
         Assert.Contains("'r' was given away", ended.Reason, StringComparison.Ordinal);
-        Assert.Equal(1, cluster[1].Logger.Count(4315));
 
         Assert.NotNull((await faulty.ResumeAsync(locks)).Replayed);
         Assert.NotNull((await faulty.Raw.ReceiveAsync()).Draining);
@@ -87,6 +86,29 @@ public sealed class FalseReplayTests
         await faulty.TakeAsync(3, "later");
         await Assert.ThrowsAsync<LockNotAvailableException>(
             () => other.LockAsync("own", LockMode.EX, LockRequestOptions.NoQueue).AsTask());
+    }
+
+    [Fact]
+    public async Task The_refused_locks_of_a_session_are_logged_once()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        await using ReplayingClient faulty = await ReplayingClient.OpenAsync(cluster[1].Socket, takesLockEnded: true);
+        ReplayedLock[] locks = [await faulty.TakeAsync(1, "own"), await faulty.TakeAsync(2, "r"), await faulty.TakeAsync(3, "s")];
+        LockdClient other = await cluster[0].ConnectAsync();
+        foreach (TakeLock released in locks[1..].Select(each => each.Take))
+        {
+            faulty.Raw.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = released.Lock } });
+            await cluster.EndsAsync(other.LockAsync(released.Resource, LockMode.PR), "the lock");
+        }
+
+        await cluster[1].RestartAsync(isKilled: false, losesGrants: true);
+        Assert.NotNull((await faulty.ResumeAsync(locks)).Replayed);
+        Assert.NotNull((await faulty.Raw.ReceiveAsync()).Draining);
+        await faulty.ReleaseFirstSessionAsync();
+
+        Assert.NotNull((await faulty.Raw.ReceiveAsync()).LockEnded);
+        Assert.NotNull((await faulty.Raw.ReceiveAsync()).LockEnded);
+        Assert.Equal(1, cluster[1].Logger.Count(4315));
     }
 
     [Fact]
