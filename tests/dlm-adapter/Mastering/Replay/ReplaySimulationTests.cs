@@ -49,7 +49,12 @@ public sealed class ReplaySimulationTests
         HashSet<string> seen = [];
         for (int seed = 1; seed <= seeds; seed++)
         {
-            ReplayChecker run = ReplaySimulation.Run(seed);
+            // A run is too short and too small for the defaults to pack a lock or to let a name expire.
+            ReplayChecker run = ReplaySimulation.Run(seed, adjust: options => options with
+            {
+                LocksAtHand = seed % 5 < 3 ? seed % 5 : options.LocksAtHand,
+                IdleResource = seed % 7 < 3 ? TimeSpan.FromMilliseconds(5) : options.IdleResource,
+            });
             Assert.True(run.Violations.Count == 0, $"seed {seed}: {string.Join("; ", run.Violations)}");
             seen.UnionWith(run.Seen.Keys);
         }
