@@ -17,7 +17,7 @@ public sealed class PythonClientTests
         await RunAsync(
             place,
             Sources,
-            "test_wire test_holders test_locks.LockTests test_decorator test_membership",
+            "test_wire test_holders test_locks.LockTests test_decorator test_membership.MembershipTests",
             RunningCluster.LongLeases);
     }
 
@@ -29,7 +29,8 @@ public sealed class PythonClientTests
         await InstallAsync(place);
         await place.RunAsync(place.Example("developing/grpc.md", "--grpc_out"));
         File.WriteAllText(place["example.py"], place.Example("developing/grpc.md", "import grpc"));
-        await RunAsync(place, place["root/usr/lib/python3/dist-packages"], "test_locks.FaultTests test_grpc");
+        await RunAsync(
+            place, place["root/usr/lib/python3/dist-packages"], "test_locks.FaultTests test_grpc test_membership.RestartTests");
     }
 
     [Fact]
@@ -97,7 +98,10 @@ public sealed class PythonClientTests
             timeout 600 python3 -B -m unittest -v {tests}
             """);
 
-        Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(11)) == 0, script.ToString());
+        // unittest names the failures last, after the logs of the lockds.
+        int code = await script.ExitAsync(TimeSpan.FromMinutes(11));
+        IEnumerable<string> failures = script.Lines.SkipWhile(line => !line.StartsWith("=====", StringComparison.Ordinal));
+        Assert.True(code == 0, $"{string.Join('\n', failures)}\n{script}");
         Assert.Empty(await cluster.LedgerAsync(cluster.Nodes[0]));
     }
 }

@@ -59,7 +59,7 @@ class Lockd:
 
     def __init__(self, node, *options):
         self.socket = f"{folder(node)}/run/lockd.sock"
-        self.locks = clusterd.Locks("default", socket=self.socket)
+        self.locks = clusterd.Locks("default", socket=self.socket, connect_timeout=DEADLINE)
         self.command = [*shlex.split(os.environ[f"{node}_lockd"]), "--space", "default", *options]
         self.process = None
 

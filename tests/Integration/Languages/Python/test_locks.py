@@ -14,7 +14,8 @@ from support import DEADLINE, clusterctl, in_thread, start_lockds, until
 class LockTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.here, cls.there = start_lockds(cls)
+        # On a busy machine, a development build may not start within the default window.
+        cls.here, cls.there = start_lockds(cls, "--replay-window", str(DEADLINE))
 
     def test_a_lock_excludes_others_until_its_block_ends(self):
         with self.here.locks.lock("job") as held:

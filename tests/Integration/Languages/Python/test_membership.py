@@ -16,8 +16,22 @@ def changes(events, count):
     return in_thread(lambda: [next(each for each in events if each.kind == "node-changed") for _ in range(count)])
 
 
+class RestartTests(unittest.TestCase):
+    """For the shipped programs: on a busy machine, a development build may not start within members.restartGrace."""
+
+    def test_events_go_on_through_a_restart(self):
+        seen = changes(clusterd.Membership(endpoint("n3")).events(), 2)
+
+        clusterctl("nodes", "set", "n1", "--label", "rack=a")
+        restart = [os.environ["CLUSTERD"], "--config", "clusterd.yaml", "--restart"]
+        subprocess.run(restart, cwd=folder("n3"), check=True, timeout=DEADLINE)
+        clusterctl("nodes", "set", "n2", "--label", "rack=b")
+
+        self.assertEqual(["nodes/n1", "nodes/n2"], [event.subject for event in seen.result(DEADLINE)])
+
+
 class MembershipTests(unittest.TestCase):
-    def test_events_follow_the_snapshot_through_a_restart_and_are_the_same_on_each_node(self):
+    def test_events_follow_the_snapshot_and_are_the_same_on_each_node(self):
         membership = clusterd.Membership(endpoint("n3"))
         snapshot = membership.snapshot()
         self.assertTrue(snapshot.has_quorum)
@@ -25,8 +39,6 @@ class MembershipTests(unittest.TestCase):
         seen = changes(membership.events(), 2)
 
         clusterctl("nodes", "set", "n1", "--label", "rack=a")
-        restart = [os.environ["CLUSTERD"], "--config", "clusterd.yaml", "--restart"]
-        subprocess.run(restart, cwd=folder("n3"), check=True, timeout=DEADLINE)
         clusterctl("nodes", "set", "n2", "--label", "rack=b")
 
         self.assertEqual(["nodes/n1", "nodes/n2"], [event.subject for event in seen.result(DEADLINE)])
