@@ -83,6 +83,37 @@ public sealed class SliceTests
     }
 
     [Fact]
+    public void A_large_map_equals_a_dictionary_while_it_crosses_its_limit_both_ways()
+    {
+        const int Keys = 2 * LargeMap<int, string>.FewEntries;
+        LargeMap<int, string> map = new();
+        Dictionary<int, string> model = [];
+        Random random = new(1);
+        foreach (int percentAdded in new[] { 90, 30, 90, 0, 0, 0, 60 })
+        {
+            for (int step = 0; step < 4 * Keys; step++)
+            {
+                int key = random.Next(Keys);
+                Assert.Equal(model.GetValueOrDefault(key), map.TryGetValue(key, out string? found) ? found : null);
+                if (random.Next(100) >= percentAdded)
+                {
+                    model.Remove(key);
+                    map.Remove(key);
+                }
+                else if (model.TryAdd(key, $"{step}"))
+                {
+                    map.Add(key, model[key]);
+                }
+            }
+
+            Assert.Equal(model.OrderBy(each => each.Key), map.Entries.OrderBy(each => each.Key));
+        }
+
+        map.Clear();
+        Assert.Empty(map.Walk());
+    }
+
+    [Fact]
     public void A_walk_misses_no_entry_of_a_large_map_that_changes_meanwhile()
     {
         const int Entries = 2 * LargeMap<int, string>.FewEntries;

@@ -83,6 +83,11 @@ internal sealed class LockdRig(NamespacedCluster cluster)
         return audit.Operations.Values.Sum();
     }
 
+    // Any warning of lockd, and the daemon's about holders and about processes that it ends.
+    private static bool IsAboutLoss(string line) => Array.Exists(
+        [" warn: lockd", " fail: ", " crit: ", "[1080]", "[1081]", "[1170]"],
+        mark => line.Contains(mark, StringComparison.Ordinal));
+
     // The folder does not outlive the test.
     private void LogTails(ITestOutputHelper output)
     {
@@ -91,7 +96,9 @@ internal sealed class LockdRig(NamespacedCluster cluster)
             .Concat(_started.Select(client => client.Log));
         foreach (string log in logs.Where(File.Exists))
         {
-            output.WriteLine($"--- {log}\n{string.Join('\n', File.ReadLines(log).TakeLast(40))}");
+            string[] lines = File.ReadAllLines(log);
+            IEnumerable<string> shown = lines.Where((line, at) => at >= lines.Length - 40 || IsAboutLoss(line));
+            output.WriteLine($"--- {log}\n{string.Join('\n', shown)}");
         }
     }
 }
