@@ -45,6 +45,17 @@ public sealed class RunnerTests
         Assert.Equal(runs ? (0, "1 passed, 0 failed", 1) : (2, "", 0), (await RunAsync(run, specimen)).Summary);
 
     [Fact]
+    public async Task What_a_passed_test_has_logged_is_kept()
+    {
+        using TemporaryFolder folder = new();
+
+        Run run = await RunAsync($"--results {folder["run.tsv"]} default", nameof(Specimens.Logs_a_figure));
+
+        Assert.Equal((0, "1 passed, 0 failed", 1), run.Summary);
+        Assert.Contains("Logs_a_figure\n12 ms\n", await File.ReadAllTextAsync(folder["run.log"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_CPU_bound_test_runs_at_low_priority() =>
         Assert.Equal((0, "1 passed, 0 failed", 1), (await RunAsync("default", nameof(Specimens.Expects_low_priority))).Summary);
 

@@ -54,6 +54,9 @@ public sealed class Specimens
     public void Ends_the_process() => InFirstRun(() => Environment.Exit(0));
 
     [Fact(Explicit = true)]
+    public void Logs_a_figure() => InFirstRun(() => TestContext.Current.TestOutputHelper!.WriteLine("12 ms"));
+
+    [Fact(Explicit = true)]
     public void Skips() => InFirstRun(() => Assert.Skip("not installed: something"));
 
     [Fact(Explicit = true)]

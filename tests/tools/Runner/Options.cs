@@ -14,7 +14,7 @@ internal sealed record Options
           --check PROGRAM       also run this program, as one test
           --phase NAME=SECONDS  a phase before the tests, for the summary
           --limit MINUTES       report it if all phases together take longer
-          --results FILE        write each test's seconds, outcome and name
+          --results FILE        write each test's seconds, outcome and name, and its output to the .log file of that name
         """;
 
     public Tier Tier { get; init; }

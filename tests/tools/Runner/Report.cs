@@ -39,9 +39,15 @@ internal sealed class Report(TextWriter output, bool failsSkips)
         }
     }
 
-    /// <summary>Writes a line for each test, slowest first.</summary>
-    public void Save(string file) => File.WriteAllLines(file, _results.OrderByDescending(result => result.Seconds)
-        .Select(result => $"{result.Seconds:0.00}\t{result.Outcome}\t{result.Name.ReplaceLineEndings(" ")}"));
+    /// <summary>Writes a line for each test, slowest first, and beside that file what the tests have logged.</summary>
+    public void Save(string file)
+    {
+        File.WriteAllLines(file, _results.OrderByDescending(result => result.Seconds)
+            .Select(result => $"{result.Seconds:0.00}\t{result.Outcome}\t{result.Name.ReplaceLineEndings(" ")}"));
+        File.WriteAllLines(
+            Path.ChangeExtension(file, "log"),
+            _results.Where(result => result.Output != "").Select(result => $"== {result.Name}\n{result.Output}"));
+    }
 
     /// <param name="phases">What the run's time went into.</param>
     /// <param name="limit">How long they may take together. A slow machine is reported, but fails no test.</param>

@@ -21,6 +21,9 @@ internal sealed record TestResult(string Name, string Method, Outcome Outcome, s
 
     public double Seconds { get; init; }
 
+    /// <summary>What the test has logged, such as the times that it measured.</summary>
+    public string Output { get; init; } = "";
+
     /// <summary>Whether it opted in, and failed by nothing but a timeout while waiting.</summary>
     public bool MayRetry { get; init; }
 
@@ -49,6 +52,7 @@ internal sealed record TestResult(string Name, string Method, Outcome Outcome, s
         return new TestResult(test.Attribute("name")?.Value ?? method, method, outcome, detail)
         {
             Seconds = double.Parse(test.Attribute("time")?.Value ?? "0", CultureInfo.InvariantCulture),
+            Output = Unescape(test.Element("output")?.Value ?? ""),
             MayRetry = (string?)test.Element("failure")?.Attribute("exception-type") == WaitTimeout
                 && test.Descendants("trait").Any(trait => (string?)trait.Attribute("name") == "Retry")
                 && !test.Descendants("warning").Any(),
