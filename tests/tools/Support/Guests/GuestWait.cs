@@ -10,14 +10,19 @@ public static class GuestWait
 
     /// <summary>Returns when <paramref name="condition"/> holds; passes on what it throws.</summary>
     /// <exception cref="WaitTimeoutException">It did not hold within <see cref="Deadline"/>.</exception>
-    public static async Task UntilAsync(Func<Task<bool>> condition, Func<string> what, CancellationToken cancellation)
+    public static Task UntilAsync(Func<Task<bool>> condition, Func<string> what, CancellationToken cancellation) =>
+        UntilAsync(condition, what, Deadline, cancellation);
+
+    /// <summary>The same, with another deadline.</summary>
+    public static async Task UntilAsync(
+        Func<Task<bool>> condition, Func<string> what, TimeSpan deadline, CancellationToken cancellation)
     {
         long started = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            if (Stopwatch.GetElapsedTime(started) > Deadline)
+            if (Stopwatch.GetElapsedTime(started) > deadline)
             {
-                throw new WaitTimeoutException($"Waited {Deadline.TotalSeconds} s in vain for: {what()}.");
+                throw new WaitTimeoutException($"Waited {deadline.TotalSeconds} s in vain for: {what()}.");
             }
 
             await Task.Delay(250, cancellation);

@@ -119,10 +119,11 @@ public sealed class ChartRelease(KubeGuests guests, string folder) : IDisposable
     /// <summary>Waits until all workers are untainted, have a ready daemon, vote, and could be fenced.</summary>
     public async Task UntilHealthyAsync(CancellationToken cancellation)
     {
+        // A pod that is too slow to ask the API server starts with the identity it had. If that was removed, it starts twice.
         int count = guests.Workers.Count;
         await GuestWait.UntilAsync(
             async () => (await guests.PodsAsync(Daemons)).Count(pod => pod.IsReady()) == count,
-            () => "ready daemons", cancellation);
+            () => "ready daemons", 2 * GuestWait.Deadline, cancellation);
         foreach (Guest worker in guests.Workers)
         {
             await UntilAsync(

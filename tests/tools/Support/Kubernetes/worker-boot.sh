@@ -55,7 +55,13 @@ service() {
 service containerd containerd
 for image in /var/lib/worker/images/*.tar; do
   [ -e "$image" ] || continue
-  ctr --connect-timeout 2m --namespace k8s.io images import "$image"
+  # ctr waits for the socket to appear, but gives up if containerd does not listen on it yet.
+  import=(ctr --connect-timeout 2m --namespace k8s.io images import "$image")
+  "${import[@]}" || "${import[@]}"
+  # Each program parses the public CAs at its first TLS handshake, which takes the emulator seconds. The tests need none.
+  for bundle in /var/lib/containerd/*.overlayfs/snapshots/*/fs/etc/ssl/certs/ca-certificates.crt; do
+    [ ! -e "$bundle" ] || sed -i '/END CERTIFICATE/q' "$bundle"
+  done
   rm "$image"
   sync
 done
