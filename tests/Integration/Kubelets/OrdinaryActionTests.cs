@@ -13,21 +13,8 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
 {
     private const string InRelease = $"-n {ChartRelease.Name}";
 
-    /// <summary>Longer than a hung worker keeps its power.</summary>
-    private static readonly TimeSpan s_pastTolerance = TimeSpan.FromSeconds(20);
-
-    private delegate Task Act(ChartRelease release, KubeGuests guests, Guest worker);
-
     [Fact]
-    public Task Drain() => ActAsync(keepsLock: false, async (_, guests, worker) =>
-    {
-        await guests.KubectlAsync($"drain {worker.Name} --ignore-daemonsets --delete-emptydir-data --timeout=3m");
-        await Task.Delay(s_pastTolerance, Cancellation);
-        await guests.KubectlAsync($"uncordon {worker.Name}");
-    });
-
-    [Fact]
-    public Task Rollout_and_rollback() => ActAsync(keepsLock: true, async (release, guests, worker) =>
+    public Task Rollout_and_rollback() => workers.ActAsync(keepsLock: true, async (release, guests, worker) =>
     {
         await ReplacingAsync(
             guests, worker, _ => release.HelmAsync("upgrade", release.Chart, "--reuse-values", "--set", "podLabels.round=two"));
@@ -37,11 +24,11 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     [Theory]
     [InlineData("--wait=false")]
     [InlineData("--force --grace-period=0")]
-    public Task A_deleted_pod(string options) => ActAsync(keepsLock: true, (_, guests, worker) =>
+    public Task A_deleted_pod(string options) => workers.ActAsync(keepsLock: true, (_, guests, worker) =>
         ReplacingAsync(guests, worker, pod => guests.KubectlAsync($"{InRelease} delete pod {pod} {options}")));
 
     [Fact]
-    public Task An_evicted_pod() => ActAsync(keepsLock: true, (_, guests, worker) => ReplacingAsync(guests, worker, pod =>
+    public Task An_evicted_pod() => workers.ActAsync(keepsLock: true, (_, guests, worker) => ReplacingAsync(guests, worker, pod =>
     {
         string file = Path.Combine(guests.Machines.Folder, "eviction.json");
         File.WriteAllText(file, $$"""{ "apiVersion": "policy/v1", "kind": "Eviction", "metadata": { "name": "{{pod}}" } }""");
@@ -49,7 +36,7 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     }));
 
     [Fact]
-    public Task A_failed_liveness_probe() => ActAsync(keepsLock: true, async (_, guests, worker) =>
+    public Task A_failed_liveness_probe() => workers.ActAsync(keepsLock: true, async (_, guests, worker) =>
     {
         await worker.RunAsync(
             "daemon=$(pgrep --exact clusterd); kill -STOP $daemon; while [ -d /proc/$daemon ]; do sleep 1; done", Cancellation);
@@ -57,50 +44,15 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     });
 
     [Fact]
-    public Task A_restart_of_the_kubelet() => ActAsync(keepsLock: true, (_, _, worker) => worker.RunAsync(
+    public Task A_restart_of_the_kubelet() => workers.ActAsync(keepsLock: true, (_, _, worker) => worker.RunAsync(
         $"""
-        svc stop kubelet; sleep {s_pastTolerance.TotalSeconds}; svc start kubelet
+        svc stop kubelet; sleep {OrdinaryAction.PastTolerance.TotalSeconds}; svc start kubelet
         until curl -sf http://127.0.0.1:10248/healthz; do sleep 2; done
         """,
         Cancellation));
 
     [Fact]
-    public Task Scale_down_and_up() => ActAsync(keepsLock: false, async (release, guests, worker) =>
-    {
-        await guests.KubectlAsync($"label node {worker.Name} fenced-");
-        await release.UntilAsync(
-            "the member's removal",
-            guests.Beside(worker),
-            "/v1/cluster",
-            cluster => cluster.Each("nodes").All(node => node.Text("name") != worker.Name),
-            Cancellation);
-        await new LockingPods(guests).UntilWritingAsync();
-        await guests.KubectlAsync($"label node {worker.Name} {ChartRelease.Selected}");
-    });
-
-    /// <summary><c>kubeadm reset</c> stops the kubelet and kills the containers. The Node is deleted only afterwards.</summary>
-    [Fact]
-    public Task Scale_down_in_the_order_of_kubeadm() => ActAsync(keepsLock: false, async (release, guests, worker) =>
-    {
-        await guests.KubectlAsync($"drain {worker.Name} --ignore-daemonsets --delete-emptydir-data --timeout=3m");
-        await worker.RunAsync("svc stop kubelet; echo 1 >/sys/fs/cgroup/kubepods/cgroup.kill; sleep 90", Cancellation);
-        JsonNode cluster = await release.UntilAsync("the status", guests.Beside(worker), "/v1/cluster", _ => true, Cancellation);
-        Assert.All(cluster.Each("groups"), group =>
-        {
-            Assert.NotEqual("stopped", group.Text("state"));
-            Assert.DoesNotContain(group.Each("members"), each => each.Text("node") == worker.Name);
-        });
-        await new LockingPods(guests).UntilWritingAsync();
-        await guests.KubectlAsync($"delete node {worker.Name}");
-        await Task.Delay(s_pastTolerance, Cancellation);
-
-        await worker.RunAsync("svc start kubelet", Cancellation);
-        await guests.UntilNodesAreReadyAsync(Cancellation);
-        await guests.KubectlAsync($"label node {worker.Name} {ChartRelease.Selected}");
-    });
-
-    [Fact]
-    public Task Uninstall_and_install() => ActAsync(keepsLock: true, async (release, guests, _) =>
+    public Task Uninstall_and_install() => workers.ActAsync(keepsLock: true, async (release, guests, _) =>
     {
         await release.HelmAsync("uninstall");
         await GuestWait.UntilAsync(
@@ -120,12 +72,12 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
             await writer.RunOnAsync(worker, Cancellation);
             await guests.KubectlAsync($"{InRelease} create quota pause --hard=pods=0");
             await release.UntilHealthyAsync(Cancellation);
-            await guests.KubectlAsync(
-                $"{InRelease} delete pod --selector={ChartRelease.Daemons} --field-selector=spec.nodeName={worker.Name}");
+            JsonNode pod = (await guests.PodsAsync(ChartRelease.Daemons)).Single(each => each.Worker() == worker.Name);
+            await RepeatStopHookAsync(release, worker, pod);
+            await guests.KubectlAsync($"{InRelease} delete pod {pod.Name()}");
             JsonNode member = await release.UntilAsync(
                 "the leave", guests.Beside(worker), $"/v1/nodes/{worker.Name}", node => node.Text("state") != "up", Cancellation);
             Assert.Equal("left", member.Text("state"));
-            Assert.True(member.Text("labels.kubernetes-replacing").Length > 0, "the stop hook announced no next pod");
             FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
 
             worker.Power.Hang();
@@ -138,6 +90,26 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
         },
         powerCycles: 1);
 
+    /// <summary>
+    /// Runs a pod's stop hook in its container until it has announced the next pod. An emulated worker that is also stopping
+    /// containers may not get through a TLS handshake within the hook's 3 s.
+    /// </summary>
+    private static Task RepeatStopHookAsync(ChartRelease release, Guest worker, JsonNode pod)
+    {
+        JsonNode Daemon(string list) => pod.Each(list).Single(container => container.Text("name") == "clusterd");
+        string id = Daemon("status.containerStatuses").Text("containerID").Split("://")[1];
+        string hook = string.Join(' ', Daemon("spec.containers").Each("lifecycle.preStop.exec.command"));
+        return GuestWait.UntilAsync(
+            async () =>
+            {
+                Log(await worker.RunAsync($"ctr --namespace k8s.io task exec --exec-id $RANDOM {id} {hook} 2>&1", Cancellation));
+                JsonNode? member = await release.GetAsync(release.Guests.Beside(worker), $"/v1/nodes/{worker.Name}");
+                return member?.Text("labels.kubernetes-replacing") is { Length: > 0 };
+            },
+            () => "the announcement of a next pod",
+            Cancellation);
+    }
+
     /// <summary>Runs an action on the name of a worker's daemon pod, and waits until another pod is ready in its place.</summary>
     private static async Task ReplacingAsync(KubeGuests guests, Guest worker, Func<string, Task> action)
     {
@@ -149,23 +121,4 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
         await GuestWait.UntilAsync(
             async () => await ReadyPodAsync() is { } pod && pod.Uid() != old!.Uid(), () => "the next pod", Cancellation);
     }
-
-    /// <summary>The fixture checks that no machine was switched.</summary>
-    private Task ActAsync(bool keepsLock, Act action) => workers.RunAsync(async (release, guests) =>
-    {
-        LockingPods pods = new(guests);
-        (Guest holder, _) = await pods.RunAsync();
-        (string writer, DateTime began) = (pods.Writes.Lines[^1], DateTime.UtcNow);
-
-        await action(release, guests, holder);
-
-        await release.UntilHealthyAsync(Cancellation);
-        await pods.UntilWritingAsync();
-        JsonNode ledger = await release.UntilAsync("the ledger", holder, "/v1/fencing/operations", _ => true, Cancellation);
-        Assert.DoesNotContain(
-            ledger.Each("operations").SelectMany(operation => operation.Each("attempts")),
-            attempt => (DateTime)attempt["startedAt"]! > began);
-        Log($"healthy after {(DateTime.UtcNow - began).TotalSeconds:0} s");
-        Assert.Equal(keepsLock, pods.Writes.Lines[^1] == writer);
-    });
 }

@@ -144,10 +144,10 @@ build_worker() {
   local debs deb tool layer
   rm -rf worker && mkdir -p worker/{bin,lib,cni,images,all/layer/bin}
   debs=$(download containerd crun libyajl2 containernetworking-plugins python3-{grpcio,six} libabsl20220623 libc-ares2 libre2-9 \
-    libstdc++6)
+    libstdc++6 dbus-daemon libdbus-1-3)
   for deb in $debs; do dpkg-deb -x "$deb" worker/all; done
-  mv worker/all/usr/bin/{containerd,containerd-shim-runc-v2,ctr,crun} worker/bin/
-  mv worker/all/usr/lib/x86_64-linux-gnu/lib*.so* worker/lib/
+  mv worker/all/usr/bin/{containerd,containerd-shim-runc-v2,ctr,crun,dbus-daemon} worker/bin/
+  mv worker/all/{,usr/}lib/x86_64-linux-gnu/lib*.so* worker/lib/
   mv worker/all/usr/lib/python3/dist-packages worker/python
   mv worker/all/usr/lib/cni/{ptp,host-local,loopback} worker/cni/
 
