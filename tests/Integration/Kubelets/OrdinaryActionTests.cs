@@ -72,12 +72,12 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
             await writer.RunOnAsync(worker, Cancellation);
             await guests.KubectlAsync($"{InRelease} create quota pause --hard=pods=0");
             await release.UntilHealthyAsync(Cancellation);
-            JsonNode pod = (await guests.PodsAsync(ChartRelease.Daemons)).Single(each => each.Worker() == worker.Name);
-            await RepeatStopHookAsync(release, worker, pod);
-            await guests.KubectlAsync($"{InRelease} delete pod {pod.Name()}");
+            await guests.KubectlAsync(
+                $"{InRelease} delete pod --selector={ChartRelease.Daemons} --field-selector=spec.nodeName={worker.Name}");
             JsonNode member = await release.UntilAsync(
                 "the leave", guests.Beside(worker), $"/v1/nodes/{worker.Name}", node => node.Text("state") != "up", Cancellation);
             Assert.Equal("left", member.Text("state"));
+            Assert.True(member.Text("labels.kubernetes-replacing").Length > 0, "the stop hook announced no next pod");
             FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
 
             worker.Power.Hang();
@@ -89,26 +89,6 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
             await guests.KubectlAsync("delete statefulset rolled");
         },
         powerCycles: 1);
-
-    /// <summary>
-    /// Runs a pod's stop hook in its container until it has announced the next pod. An emulated worker that is also stopping
-    /// containers may not get through a TLS handshake within the hook's 3 s.
-    /// </summary>
-    private static Task RepeatStopHookAsync(ChartRelease release, Guest worker, JsonNode pod)
-    {
-        JsonNode Daemon(string list) => pod.Each(list).Single(container => container.Text("name") == "clusterd");
-        string id = Daemon("status.containerStatuses").Text("containerID").Split("://")[1];
-        string hook = string.Join(' ', Daemon("spec.containers").Each("lifecycle.preStop.exec.command"));
-        return GuestWait.UntilAsync(
-            async () =>
-            {
-                Log(await worker.RunAsync($"ctr --namespace k8s.io task exec --exec-id $RANDOM {id} {hook} 2>&1", Cancellation));
-                JsonNode? member = await release.GetAsync(release.Guests.Beside(worker), $"/v1/nodes/{worker.Name}");
-                return member?.Text("labels.kubernetes-replacing") is { Length: > 0 };
-            },
-            () => "the announcement of a next pod",
-            Cancellation);
-    }
 
     /// <summary>Runs an action on the name of a worker's daemon pod, and waits until another pod is ready in its place.</summary>
     private static async Task ReplacingAsync(KubeGuests guests, Guest worker, Func<string, Task> action)
