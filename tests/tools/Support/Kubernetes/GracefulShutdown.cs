@@ -20,7 +20,7 @@ public static class GracefulShutdown
         </busconfig>
         END
         printf '[Login]\nInhibitDelayMaxSec=60\n' >/etc/systemd/logind.conf
-        printf 'shutdownGracePeriod: 60s\nshutdownGracePeriodCriticalPods: 30s\n' >>/etc/kubelet.yaml
+        printf 'shutdownGracePeriod: 60s\nshutdownGracePeriodCriticalPods: 30s\nreadOnlyPort: 10255\n' >>/etc/kubelet.yaml
         echo 'exec dbus-daemon --config-file /etc/bus.conf' >/host/$NODE/services/dbus
         echo 'exec /lib/systemd/systemd-logind' >/host/$NODE/services/logind
         svc start dbus
@@ -29,6 +29,9 @@ public static class GracefulShutdown
         until {Inhibitors}; do sleep 1; done
         svc restart kubelet
         until [[ $({Inhibitors}) == *kubelet* ]]; do sleep 2; done
+        # The kubelet takes the inhibitor before it has read its pods. A shutdown in between would stop none of them.
+        until [[ $(curl -s http://127.0.0.1:10255/pods) == *containers* ]]; do sleep 2; done
+        sleep 5
         """,
         cancellation);
 
