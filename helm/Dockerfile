@@ -1,6 +1,6 @@
 # The chart's image on a base of your choice; './cluster package' builds one without Docker. From the repository's root:
 #
-#   docker build -f helm/Dockerfile --build-arg SDK=IMAGE --build-arg RUNTIME=IMAGE -t cluster:0.9.0 .
+#   docker build -f helm/Dockerfile --build-arg SDK=IMAGE --build-arg RUNTIME=IMAGE -t cluster:0.10.0 .
 #
 # SDK is a Debian or Ubuntu image with the .NET SDK of global.json, RUNTIME one with a C library at least as new as the first one's, OpenSSL 3 and CA certificates; it
 # needs no .NET. Both may come from any registry.

@@ -22,7 +22,7 @@ spec:
             matchLabels: { app: lock-holder }
       containers:
         - name: holder
-          image: cluster:0.9.0
+          image: cluster:0.10.0
           # clusterctl is the container's first process, so none of the others can outlast it.
           command: [clusterctl, lock, example, --linger, "0", --, sh, -c]
           args:

@@ -10,7 +10,7 @@ from ._membership import Event, Membership, Node, Snapshot
 from ._request import Mode
 from ._scope import LockScope
 
-__version__ = "0.9.0"
+__version__ = "0.10.0"
 
 __all__ = [
     "ClusterError",

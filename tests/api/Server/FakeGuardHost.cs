@@ -29,7 +29,7 @@ internal sealed class FakeGuardHost(string folder) : ISelfStopper
 
     public HostFacts Facts { get; set; } = Packaged;
 
-    public string NextVersion { get; set; } = "0.9.0";
+    public string NextVersion { get; set; } = typeof(FakeGuardHost).Assembly.GetName().Version!.ToString(3);
 
     public Action? Stopping { get; init; }
 
