@@ -2,7 +2,7 @@
 # ./cluster test: what each tier installs and builds before the runner starts. ./cluster sources this file, and defines
 # the need functions, build, digest, once, ship, guests, servers, workers and $configuration. See docs/internals/testing.md.
 
-readonly last_release=290497de parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
+readonly last_release=7e1263d2 parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
 runner_wrapper=() runner_options=()
 
 list_parts() {

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Integration.Tests.Release;
 using Cluster.Integration.Tests.Setup;
 using Cluster.Tests.DevCluster;
 using FeatureLevels = Cluster.Membership.FeatureLevels;
@@ -79,7 +80,9 @@ public sealed class RollbackTests(DebianPackage package)
 
         await n1.RunAsync(_page[0]);
         await InstallAsync(cluster, Forward, n1);
-        await n1.ExpectAsync(_page[2], "held by .* waits for the upgrade of n2, n3");
+        bool raisesLevel = ReleasedBuild.IsOfLowerLevel(ReleaseHistory.Latest);
+        await n1.ExpectAsync(
+            _page[2], raisesLevel ? "held by .* waits for the upgrade of n2, n3" : "held by .* no node supports a higher one");
         await InstallAsync(cluster, Forward, n2, n3);
 
         await n2.RunAsync(HasAddress);
@@ -95,11 +98,20 @@ public sealed class RollbackTests(DebianPackage package)
         Assert.Equal(before.FeatureLevel, (await cluster.StatusAsync("")).FeatureLevel);
         await n1.ExpectAsync(_page[3], $"feature level {FeatureLevels.Understood};");
 
-        await n3.ExpectAsync(
-            $"cd {ServerRoom.HostFolder}; if {Back.Split('\n')[0]} 2>&1; then exit 1; fi; dpkg --status clusterd",
-            "because it is too old",
-            "Status: install ok installed",
-            $"Version: {(await cluster.StatusAsync("")).Version}");
+        if (raisesLevel)
+        {
+            await n3.ExpectAsync(
+                $"cd {ServerRoom.HostFolder}; if {Back.Split('\n')[0]} 2>&1; then exit 1; fi; dpkg --status clusterd",
+                "because it is too old",
+                "Status: install ok installed",
+                $"Version: {(await cluster.StatusAsync("")).Version}");
+        }
+        else
+        {
+            await InstallAsync(cluster, Back, n3);
+            await InstallAsync(cluster, Forward, n3);
+        }
+
         await n3.RunAsync("clusterd --config /etc/cluster/clusterd.yaml --restart --check");
 
         await cluster.HealthyAsync();

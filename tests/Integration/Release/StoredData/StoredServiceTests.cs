@@ -25,6 +25,12 @@ public sealed class StoredServiceTests
             noQuorumStopAfter: 45s
         """;
 
+    /// <summary>Continues <see cref="InSnapshot"/> for 0.9.0 and later.</summary>
+    private const string Conditions = """
+
+            conditions: [{ name: uplink, check: /bin/true, every: 3s, timeout: 50s, fall: 4, rise: 1 }]
+        """;
+
     private const string InLog = """
         services:
           broken:
@@ -113,7 +119,8 @@ public sealed class StoredServiceTests
         await using Node node = await StartAsync(folder, (await ReleasedBuild.GetAsync(release)).Programs);
         await using Service supervisor = Supervise(node, folder);
         await UntilSupervisedAsync(node);
-        await node.CtlAsync("service", "apply", "-f", folder.Secret("first.yaml", InSnapshot), "--who", "operator");
+        string first = release == ReleaseHistory.V080 ? InSnapshot : InSnapshot + Conditions;
+        await node.CtlAsync("service", "apply", "-f", folder.Secret("first.yaml", first), "--who", "operator");
         await UntilStatesAsync(node, "web running");
         await StoredDataRecorder.FillUntilSnapshotAsync(node);
         await node.CtlAsync("service", "apply", "-f", folder.Secret("second.yaml", InLog), "--who", "operator");

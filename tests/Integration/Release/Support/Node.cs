@@ -11,7 +11,9 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     public const string ClusterName = "sample";
 
     private readonly IReadOnlyList<int> _ports = FreePorts.Take(4);
-    private readonly HttpClient _http = new() { Timeout = Eventually.Deadline };
+
+    // A caller without such a header is taken for an old clusterctl, and is not shown the later settings.
+    private readonly HttpClient _http = new() { Timeout = Eventually.Deadline, DefaultRequestHeaders = { { "Accept", "*/*" } } };
     private readonly List<Service> _started = [];
 
     public int Id => id;

@@ -1,3 +1,4 @@
+using Cluster.Membership;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
@@ -25,6 +26,10 @@ internal sealed class ReleasedBuild
     public string PlugIn => Path.Combine(_folder, "acme", "acme.dll");
 
     public static string FolderOf(string release) => Path.Combine(RepositoryLayout.Root, "artifacts", "releases", release);
+
+    /// <summary>Whether this checkout's feature level shuts the release out. Not every release adds a level.</summary>
+    public static bool IsOfLowerLevel(string release) =>
+        FeatureLevels.OfRelease(ReleaseHistory.VersionOf(release)) < FeatureLevels.Understood;
 
     /// <summary>Builds a release unless it is cached; skips the calling test when the history lacks it.</summary>
     public static async Task<ReleasedBuild> GetAsync(string release)

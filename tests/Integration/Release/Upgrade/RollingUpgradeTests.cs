@@ -43,7 +43,7 @@ public sealed class RollingUpgradeTests
         Assert.All(cluster.Nodes, node => Assert.Matches($@"\b{node.Name}\b.*\bup\b", nodes));
         await AssertSettingsWorkAsync(cluster.Nodes[0], release.Programs);
         await AssertNewEventsAreReadAsync(cluster.Nodes[0], release.Programs);
-        await ReleasedBackup.AssertWorksAsync(cluster.Nodes[0], release.Programs);
+        await ReleasedBackup.AssertWorksAsync(cluster.Nodes[0], commit);
         await cluster.StopAndAuditAsync();
     }
 

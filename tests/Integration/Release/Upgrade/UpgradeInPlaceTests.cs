@@ -3,16 +3,25 @@ using Cluster.Tests.DevCluster;
 
 namespace Cluster.Integration.Tests.Release;
 
-/// <summary>What the package does on each node of a cluster of the latest release, while both lock managers are in use.</summary>
+/// <summary>What the package does on each node of a cluster of a release, while both lock managers are in use.</summary>
 /// <remarks>Each new lockd must start within the time that a released client waits for it.</remarks>
 [Tier(Tier.Default)]
 [Exclusive]
 public sealed class UpgradeInPlaceTests
 {
     [Fact]
-    public async Task The_latest_release_is_upgraded_taken_back_and_finalized_and_keeps_its_incarnations_and_locks()
+    public Task The_latest_release_is_upgraded_taken_back_and_finalized_and_keeps_its_incarnations_and_locks() =>
+        UpgradeAsync(ReleaseHistory.Latest);
+
+    /// <summary>The oldest release that can be taken back. Unlike the latest, it is always of a lower feature level.</summary>
+    [Fact]
+    [Tier(Tier.Full)]
+    public Task Release_0_8_0_is_upgraded_in_the_same_way_and_is_shut_out_afterwards() => UpgradeAsync(ReleaseHistory.V080);
+
+    private static async Task UpgradeAsync(string release)
     {
-        ProgramSet released = (await ReleasedBuild.GetAsync(ReleaseHistory.Latest)).Programs;
+        ProgramSet released = (await ReleasedBuild.GetAsync(release)).Programs;
+        bool raisesLevel = ReleasedBuild.IsOfLowerLevel(release);
         await using WorkingCluster cluster = new(3, released);
         foreach (Node node in cluster.Nodes)
         {
@@ -31,18 +40,29 @@ public sealed class UpgradeInPlaceTests
             await ChangeAsync(cluster, node, ProgramSet.Current);
         }
 
-        Assert.Matches("held by ann.*all nodes support", await first.CtlAsync("upgrade", "status"));
+        Assert.Matches(
+            raisesLevel ? "held by ann.*all nodes support" : "held by ann.*no node supports a higher one",
+            await first.CtlAsync("upgrade", "status"));
         await ChangeAsync(cluster, first, released);
         await ChangeAsync(cluster, first, ProgramSet.Current);
         Assert.Matches(
             $"^feature level {FeatureLevels.Understood};", await first.CtlAsync("upgrade", "finalize", "--who", "ann"));
 
-        await cluster.KeepLocksAsync(first, async () =>
+        if (raisesLevel)
         {
-            Exception refused = await Assert.ThrowsAnyAsync<Exception>(() => first.UpgradeInPlaceAsync(released));
-            Assert.Contains("put the newer release back", refused.Message, StringComparison.Ordinal);
-        });
-        await ReleasedBackup.AssertWorksAsync(first, released);
+            await cluster.KeepLocksAsync(first, async () =>
+            {
+                Exception refused = await Assert.ThrowsAnyAsync<Exception>(() => first.UpgradeInPlaceAsync(released));
+                Assert.Contains("put the newer release back", refused.Message, StringComparison.Ordinal);
+            });
+            await ReleasedBackup.AssertWorksAsync(first, release);
+        }
+        else
+        {
+            await ReleasedBackup.AssertWorksAsync(first, release);
+            await ChangeAsync(cluster, first, released);
+        }
+
         Assert.Equal(incarnations, await IncarnationsAsync(cluster));
         await cluster.StopAndAuditAsync();
     }

@@ -1,6 +1,8 @@
 using Cluster.Client.Processes;
+using Cluster.Locks.Mastering;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Locks.UserSpace.Server;
+using Cluster.Membership;
 using Cluster.Tests.DevCluster;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -12,6 +14,8 @@ public sealed class ReleasedRecordTests
     private const string Records = "boot-records.tar.gz";
 
     public static TheoryData<string> Releases => [.. ReleaseHistory.Since(ReleaseHistory.V070)];
+
+    public static TheoryData<string> ReleasesWithSummaries => [.. ReleaseHistory.Since(ReleaseHistory.V090)];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -45,5 +49,19 @@ public sealed class ReleasedRecordTests
             $"{held.Mode} {held.Token} {held.Value.ToStringUtf8()} {held.ValueSequence} {held.Range.First}-{held.Range.Last}");
         Assert.True(seals.IsGenuine(seals.PlaceOf(root, "ledger"), held));
         Assert.False(seals.IsGenuine(seals.PlaceOf(root, "other"), held));
+    }
+
+    /// <summary>A resource whose bits had moved would be granted while an absent member still holds it.</summary>
+    [Theory]
+    [MemberData(nameof(ReleasesWithSummaries))]
+    public void A_released_summary_names_the_resources_of_its_member_only(string release)
+    {
+        using TemporaryFolder folder = ReleaseHistory.Unpack(release, Records);
+        string[] names = ["invoice/7", "invoice/8", "größe", "other"];
+
+        byte[]? bitmap = LockSummary.Decode(File.ReadAllText(folder["run/summary"]));
+
+        Assert.Equal(["invoice/7", "größe"], names.Where(name => OwnSummary.Names(bitmap, ResourceName.Create(name))));
+        Assert.True(File.Exists(SummaryFile.PathOf(folder["run/lockd.sock"], "orders")));
     }
 }
