@@ -19,10 +19,10 @@ public sealed partial class LockSpaceCore
     public bool CanGrantAtOnce(ResourceName resource, MonotonicTime now) =>
         _view.IsServing
         && _view.HoldsLease(now)
-        && _routes.Find(resource) is { Locks: 0, IsPaused: false, LookupUnderWay: false } route
+        && _routes.Find(resource) is { Locks: 0, LookupUnderWay: false } route
         && route.Master == Self
         && (now - route.IdleSince).Ticks < _view.Options.IdleResource.Ticks / RefreshesPerIdleTime
-        && Summary?.Allows(resource) != false
+        && _sender.IsOpen(route)
         && _table.IsIdle(resource);
 
     /// <summary>The token of a future grant of this master: 1 for the next one.</summary>

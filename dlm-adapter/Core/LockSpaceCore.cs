@@ -32,6 +32,7 @@ public sealed partial class LockSpaceCore
     private readonly LockMessageRouter _router;
     private readonly Heartbeats _heartbeats;
     private readonly PeerWatch _watch;
+    private readonly HeldLockCheck _heldLocks;
 
     /// <summary>Makes a member that waits for its first start.</summary>
     /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
@@ -86,13 +87,15 @@ public sealed partial class LockSpaceCore
         _recovery = new LockSpaceRecovery(
             _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, early, unfenced, _witness);
         _heartbeats = new Heartbeats(_view, _channel);
+        _heldLocks = new HeldLockCheck(_view, locks, _table, _channel, _answers);
         _router = new LockMessageRouter(
             _view, _channel, _directory, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations,
-            _heartbeats);
+            _heartbeats, _heldLocks);
         _watch = new PeerWatch(_view, _channel, _recovery, _heartbeats);
         _responder = new InquiryResponder(_view, _table, locks);
         _router.Inquirer = _inquirer = new Inquirer(_view, _channel, _responder);
         Uses = new UseExchange(_view, _channel, locks);
+        Parts = new LockSpaceParts(_view, locks, _table, _directory, _channel, _answers, _mover);
     }
 
     /// <summary>What the shell has to do. Filled by every input; cleared by the shell.</summary>
@@ -127,6 +130,8 @@ public sealed partial class LockSpaceCore
 
     /// <inheritdoc cref="WorkSlice.Visited"/>
     internal int Visited => _view.Slice.Visited;
+
+    internal LockSpaceParts Parts { get; }
 
     /// <summary>
     /// The generation is over. Who was departed keeps what it held, and what it mastered has no master, until the next start has been recovered.
@@ -236,6 +241,7 @@ public sealed partial class LockSpaceCore
         _watch.Tick();
         _inquirer.Tick();
         Uses.Tick();
+        _heldLocks.Tick();
         _channel.Tick();
         _sender.AskAgain(_answers.TakeRefused());
         _idle.GiveBack();

@@ -32,6 +32,9 @@ public sealed class LockSpaceEffects
     /// </summary>
     public List<Generation> Recovered { get; } = [];
 
+    /// <summary>Those of <see cref="Completions"/> that are lost because their master's table lacks them.</summary>
+    internal List<LockId> Missing { get; } = [];
+
     internal TryEffects Tries { get; } = new();
 
     /// <summary>True when something waits for the member's users.</summary>
@@ -47,6 +50,7 @@ public sealed class LockSpaceEffects
         Messages.Clear();
         Completions.Clear();
         Deadlocks.Clear();
+        Missing.Clear();
         BlockingNotices.Clear();
         Recovered.Clear();
         Tries.Clear();

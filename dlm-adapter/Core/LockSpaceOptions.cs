@@ -90,6 +90,11 @@ public sealed record LockSpaceOptions
 
     internal RecoveryMutations RecoveryMutations { get; init; }
 
+    internal MoveMutations MoveMutations { get; init; }
+
+    /// <summary>See <see cref="HeldLockCheck"/>.</summary>
+    internal TimeSpan CheckHeldLocksEvery { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>See <see cref="WorkSlice"/>. A shell that sets it ticks while <see cref="LockSpaceCore.HasBacklog"/>.</summary>
     internal int SliceSize { get; init; } = int.MaxValue;
 

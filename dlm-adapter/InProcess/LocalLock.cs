@@ -78,6 +78,8 @@ internal sealed class LocalLock : ManagedLock
     /// <summary>The lock's place in the space.</summary>
     private sealed class Seat(LocalLock owner) : HostedLock
     {
+        protected internal override bool IsLostOnlyWithSpace => true;
+
         protected internal override void OnGranted(LockGrant held) => owner.OnGranted(held);
 
         protected internal override void OnFailed(LockFailure failure, string text, LockGrant? held) =>

@@ -23,6 +23,8 @@ public sealed partial class LockSpace : ILockSpace
         _quick = new QuickLocks(host);
     }
 
+    internal LockSpaceHost Host => _host;
+
     /// <inheritdoc/>
     public string Name => _host.Name;
 

@@ -1,5 +1,4 @@
 using Cluster.Consensus;
-using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
@@ -114,14 +113,14 @@ internal sealed class PendingWaits(LockSpaceView view)
     public PendingWait? FirstOfOwner(LocalLock local) =>
         local.Owner is null ? local.Wait : _waitsOfOwners.GetValueOrDefault(local.Owner);
 
-    /// <summary>A tree has moved: the operations that were sent to its old master wait at the new one.</summary>
-    public void Redirect(Route route, MemberId master)
+    /// <summary>The locks that wait in one tree.</summary>
+    public IEnumerable<LocalLock> LocksOn(Route route)
     {
         for (PendingWait? wait = _firstWait; wait is not null; wait = wait.Next)
         {
-            if (wait.Lock!.Route == route && wait.Lock.SentTo != MemberId.None)
+            if (wait.Lock!.Route == route)
             {
-                wait.Lock.SentTo = master;
+                yield return wait.Lock;
             }
         }
     }

@@ -31,6 +31,12 @@ public enum Abilities : long
     /// <summary>It keeps its directory and its unused trees through a recovery, and takes grants during one.</summary>
     Continuity = 1 << 11,
 
+    /// <summary>
+    /// No late message of a move misleads it about where its locks are. As master, it names the copy of a request that it refuses,
+    /// and reports held locks that its table lacks. A member with this bit moves trees only while all members have it.
+    /// </summary>
+    ExactRoutes = 1 << 12,
+
     /// <summary>A member of this release.</summary>
-    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay | UseQuestions | Continuity,
+    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay | UseQuestions | Continuity | ExactRoutes,
 }

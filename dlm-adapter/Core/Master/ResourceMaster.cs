@@ -319,11 +319,11 @@ internal sealed class ResourceMaster(
         }
         else if (from == view.Self)
         {
-            answers.OnNotMaster(from, number, operation);
+            answers.OnNotMaster(from, request.Refusal());
         }
         else
         {
-            channel.Send(from, new LockMessageBody.NotMaster(number, operation));
+            channel.Send(from, request.Refusal());
         }
     }
 

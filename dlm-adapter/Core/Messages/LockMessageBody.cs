@@ -31,6 +31,11 @@ public abstract partial record LockMessageBody
 
         /// <summary>The range wanted; null for a plain lock.</summary>
         public RangeTerms? Range { get; init; }
+
+        /// <summary>See <see cref="LocalLock.Repeats"/>.</summary>
+        internal uint Repeats { get; init; }
+
+        internal NotMaster Refusal() => new(Number, Operation) { Repeats = Repeats };
     }
 
     /// <summary>To the master: another mode, please.</summary>
@@ -86,7 +91,17 @@ public abstract partial record LockMessageBody
     }
 
     /// <summary>From somebody taken for the master: I am not; look again.</summary>
-    public sealed record NotMaster(ulong Number, uint Operation) : LockMessageBody;
+    public sealed record NotMaster(ulong Number, uint Operation) : LockMessageBody
+    {
+        /// <summary>Of the request; always 0 from a member without <see cref="Abilities.ExactRoutes"/>.</summary>
+        internal uint Repeats { get; init; }
+    }
+
+    /// <summary>To the master: I hold these locks of yours. See <see cref="HeldLockCheck"/>.</summary>
+    internal sealed record CheckLocks(IReadOnlyList<ulong> Numbers) : LockMessageBody;
+
+    /// <summary>From the master: my table lacks these.</summary>
+    internal sealed record LocksMissing(IReadOnlyList<ulong> Numbers) : LockMessageBody;
 
     /// <summary>From the master: a lock of yours is in the way.</summary>
     public sealed record Blocking(ulong Number, LockMode BlockedMode) : LockMessageBody;

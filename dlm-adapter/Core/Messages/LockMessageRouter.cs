@@ -19,7 +19,8 @@ internal sealed class LockMessageRouter(
     DeadlockSearch search,
     LockSpaceRecovery recovery,
     Declarations declarations,
-    Heartbeats heartbeats)
+    Heartbeats heartbeats,
+    HeldLockCheck check)
 {
     /// <summary>Set once, before any input.</summary>
     public Inquirer Inquirer { get; set; } = null!;
@@ -84,7 +85,13 @@ internal sealed class LockMessageRouter(
                 view.Effects.Tries.Arrived.Enqueue((from, body));
                 break;
             case LockMessageBody.NotMaster refused:
-                answers.OnNotMaster(from, refused.Number, refused.Operation);
+                answers.OnNotMaster(from, refused);
+                break;
+            case LockMessageBody.CheckLocks asked when current:
+                check.OnCheck(from, asked.Numbers);
+                break;
+            case LockMessageBody.LocksMissing missing when current:
+                check.OnMissing(missing.Numbers);
                 break;
             case LockMessageBody.MasterIs found when current:
                 sender.OnMasterIs(found.Resource, found.Master, found.TokenFloor);

@@ -58,6 +58,8 @@ internal sealed class ReliableChannel(LockSpaceView view)
 
     public bool IsLinked(MemberId peer) => _links.ContainsKey(peer);
 
+    public PeerLink? LinkTo(MemberId peer) => _links.GetValueOrDefault(peer);
+
     /// <summary>Nothing more is sent to these departed members, or taken from them.</summary>
     public void Disconnect(MemberId[] departed)
     {

@@ -15,7 +15,7 @@ namespace Cluster.Locks.Mastering;
 /// </list>
 /// <para>
 /// A user that does not answer in time holds up all others, so the old master gives up then and tells them that it stays.
-/// After step 2 it can't give up, so the directory member must answer in step 1 too, and a member without a lease does not.
+/// After step 2 it can't give up, so the directory member must answer in step 1 too. <see cref="PausedTrees"/> says who answers.
 /// </para>
 /// <para>
 /// When the group stops meanwhile, nobody can say who got how far. So whoever knows of the move and not of its end tells all members in the next
@@ -48,6 +48,9 @@ internal sealed class TreeMover(
     public long TreesTaken { get; private set; }
 
     public int TreesMoving => _moves.Count;
+
+    /// <summary>Whether a move waits for the answers to its pause, or else for its timeout.</summary>
+    public bool AwaitsAnswers => _moves.Values.Any(move => !move.IsSent);
 
     /// <summary>Whether a tree has changed its master since <see cref="EndMovesWith"/>.</summary>
     public bool HasMovedLate { get; private set; }
@@ -109,7 +112,7 @@ internal sealed class TreeMover(
         move.Members.Add(directory.MemberFor(root));
         move.Members.UnionWith(_copied.Select(held => held.Id.Owner));
         move.Members.Remove(view.Self);
-        if (!isSmall || route.LookupUnderWay || route.Keepers > 0 || move.Members.Any(IsSilent))
+        if (!isSmall || route.IsPaused || route.LookupUnderWay || route.Keepers > 0 || move.Members.Any(IsSilent))
         {
             routes.ListIfIdle(route);
             return;
@@ -117,7 +120,7 @@ internal sealed class TreeMover(
 
         _moves.Add(root, move);
         route.Master = view.Self;
-        pausedTrees.Pause(route);
+        pausedTrees.PauseOwn(route);
         AskMembers(root, move);
         view.Arm(move.GiveUpAt);
         if (Mutants.IsOn(view.Mutations, LockSpaceMutations.MoveAtOnce))
@@ -239,7 +242,7 @@ internal sealed class TreeMover(
                 channel.Send(member, new LockMessageBody.Moved(root));
             }
 
-            pausedTrees.Resume(root, view.Self);
+            pausedTrees.End(root, view.Self);
         }
     }
 
@@ -261,13 +264,12 @@ internal sealed class TreeMover(
 
     public void OnMoved(MemberId master, ResourceName root)
     {
-        if (_moves.Remove(root))
+        if (pausedTrees.End(root, master) == view.Self)
         {
+            _moves.Remove(root);
             TreesGiven++;
             NoteMoved();
         }
-
-        pausedTrees.Resume(root, master);
     }
 
     private ArrivingTree Arriving(ResourceName root)
@@ -322,7 +324,7 @@ internal sealed class TreeMover(
             channel.Send(member, new LockMessageBody.Moved(root));
         }
 
-        pausedTrees.Resume(root, view.Self);
+        pausedTrees.End(root, view.Self);
         ownMaster.DrainTable();
         return true;
     }

@@ -18,7 +18,19 @@ internal sealed class TreeUsage(LockSpaceView view, LockTable table, ResourceDir
     private readonly List<TreeActivity> _watched = [];
     private MonotonicTime _weighAt = MonotonicTime.DistantPast;
 
-    private bool MovesTrees => view.Policy == MasteringPolicy.Directory && view.Options.Moving.MostAtOnce > 0;
+    private bool MovesTrees
+    {
+        get
+        {
+            bool isSafe = view.Abilities.AllHave(Abilities.ExactRoutes);
+            if (Mutants.IsOn(view.Options.MoveMutations, MoveMutations.MoveBesideReleased))
+            {
+                isSafe = true;
+            }
+
+            return isSafe && view.Policy == MasteringPolicy.Directory && view.Options.Moving.MostAtOnce > 0;
+        }
+    }
 
     public void Clear()
     {

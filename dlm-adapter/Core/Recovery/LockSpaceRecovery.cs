@@ -17,8 +17,8 @@ namespace Cluster.Locks.Mastering;
 /// cref="MasteringPolicy.LowestSlot"/>, the server), has completed the generation in which it last granted or adopted here, and
 /// has not thrown away its locks since. All holders of a resource come to the same answer, because they all have heard the same
 /// from that master. Locks without a master go to the directory member of their resource (or the server), which masters it from
-/// now on. A request that is not granted holds nothing, so nothing of it has to be rebuilt: it is asked again, once, when the
-/// recovery is over.
+/// now on. A request that is not granted holds nothing, so nothing of it has to be rebuilt: it is asked again when the
+/// recovery is over, of the same member if that lives (<see cref="LocalLock.SentTo"/>).
 /// </para>
 /// <para>
 /// A member that keeps its directory (<see cref="ResourceDirectory.IsKept"/>) does nothing in phase 1 that takes long. It purges

@@ -240,11 +240,6 @@ internal sealed class Remastering(
 
     private void KeepOrAskAgain(LocalLock local, bool masterInOrder)
     {
-        if (!view.IsMember(local.Formerly))
-        {
-            local.Formerly = MemberId.None;
-        }
-
         if (local.State == LocalLockState.Releasing)
         {
             if (!view.IsMember(local.SentTo))
@@ -260,8 +255,9 @@ internal sealed class Remastering(
             return;
         }
 
-        // It may have arrived, and may even be granted: a cancel has to reach whoever got it.
-        local.Formerly = view.IsMember(local.SentTo) ? local.SentTo : MemberId.None;
-        local.SentTo = MemberId.None;
+        // It may yet be served where it was sent, so that member is asked again. A sub-lock can be only where its parent is.
+        MemberId addressee = local.Branch is null ? local.SentTo : local.Route.Master;
+        local.MustRepeat = view.IsMember(addressee);
+        local.SentTo = local.MustRepeat ? addressee : MemberId.None;
     }
 }

@@ -11,12 +11,15 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
     // Requests that went to somebody who is no master: asked again after a moment, for the directory may not know yet either.
     private readonly List<ulong> _refused = [];
 
+    /// <summary>Whether a refused request waits for the tick that repeats it.</summary>
+    public bool HasRefused => _refused.Count > 0;
+
     /// <summary>Refused requests are sent again with all others when the recovery is over.</summary>
     public void BeginGeneration() => _refused.Clear();
 
     /// <summary>
-    /// An operation has ended. False for a grant that the user gave up before it came: the master may have taken the lock for
-    /// wanted, so the caller unlocks it.
+    /// An operation has ended. False if the master may still have a request that no user wants, so the caller unlocks it: after a
+    /// grant that the user gave up before it came, and after the failure of a request of which a further copy may be under way.
     /// </summary>
     public bool TryComplete(
         MemberId from,
@@ -32,8 +35,15 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
             return completion.Status != LockStatus.Granted;
         }
 
-        // An answer to an older operation, or from somebody who is no longer asked.
-        if (local.State != LocalLockState.Asking || local.Operation != completion.Operation || local.SentTo != from)
+        // A master without ExactRoutes may refuse one copy of a request and grant the next, so a first grant counts from any member.
+        bool isFirstGrant = !local.IsHeld && completion.Status == LockStatus.Granted;
+        if (local.State == LocalLockState.Releasing)
+        {
+            return !isFirstGrant || local.SentTo == from;
+        }
+
+        // An answer to an older operation, or from a member that is no longer asked.
+        if (local.State != LocalLockState.Asking || local.Operation != completion.Operation || (local.SentTo != from && !isFirstGrant))
         {
             return true;
         }
@@ -51,7 +61,7 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         waits.End(local);
         local.State = LocalLockState.Held;
         local.CancelWanted = false;
-        local.Formerly = MemberId.None;
+        local.MustRepeat = false;
         local.Demoted = completion.Demoted;
         if (Mutants.IsOn(view.Mutations, LockSpaceMutations.HideDemotions))
         {
@@ -71,7 +81,7 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
                 routes.Unlink(local);
             }
 
-            return true;
+            return local.IsHeld || local.Repeats == 0;
         }
 
         if (range is not null && local is LocalRangeLock ranged)
@@ -128,25 +138,38 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         }
     }
 
-    public void OnNotMaster(MemberId from, ulong number, uint operation)
+    public void OnNotMaster(MemberId from, LockMessageBody.NotMaster refusal)
     {
-        if (!locks.TryGetValue(number, out LocalLock? local)
+        if (!locks.TryGetValue(refusal.Number, out LocalLock? local)
             || local.State != LocalLockState.Asking
             || local.IsHeld
-            || local.Operation != operation
-            || local.SentTo != from)
+            || local.Operation != refusal.Operation
+            || local.SentTo != from
+            || !IsOfLastCopy(from, refusal, local))
         {
             return;
         }
 
         local.SentTo = MemberId.None;
+        local.MustRepeat = false;
         if (local.Route.Master == from)
         {
             local.Route.Master = MemberId.None;
         }
 
-        _refused.Add(number);
-        view.Arm(view.Now + view.Options.AcknowledgeAfter);
+        _refused.Add(local.Number);
+        view.Arm(local.Route.Master == MemberId.None ? view.Now + view.Options.AcknowledgeAfter : view.Now);
+    }
+
+    /// <summary>No table has the held lock. It stays here in NL, until its user releases it.</summary>
+    public void Lose(LocalLock lost)
+    {
+        waits.End(lost);
+        (lost.State, lost.Mode, lost.Token) = (LocalLockState.Held, LockMode.NL, FencingToken.None);
+        lost.CancelWanted = false;
+        lost.Value?.Contents = default;
+        view.Effects.Missing.Add(new LockId(view.Self, lost.Number));
+        Report(lost, LockStatus.Lost);
     }
 
     /// <summary>The locks, by number, whose requests are to be asked again now.</summary>
@@ -225,6 +248,16 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         waits.Clear();
         routes.Clear();
         _undelivered.Clear();
+    }
+
+    private bool IsOfLastCopy(MemberId from, LockMessageBody.NotMaster refusal, LocalLock local)
+    {
+        if (Mutants.IsOn(view.Options.MoveMutations, MoveMutations.TrustEarlierRefusal))
+        {
+            return true;
+        }
+
+        return refusal.Repeats == local.Repeats || !view.Abilities.Has(from, Abilities.ExactRoutes);
     }
 
     // Whoever grants is the master, even if it denied that a moment before: it may have become it in between.

@@ -36,11 +36,17 @@ internal class LocalLock(ulong number, Route route, string? owner)
     public LockMode Requested;
     public LockFlags Flags;
 
-    /// <summary>The master that the operation under way was sent to; none while it is not sent.</summary>
+    /// <summary>
+    /// The addressee of the operation under way; none while it is not sent. A request has one addressee at a time, and keeps it until
+    /// that member refuses the request, hands it on in a move, or departs. So its release always follows it.
+    /// </summary>
     public MemberId SentTo;
 
-    /// <summary>Somebody who was sent the request before and may still have it.</summary>
-    public MemberId Formerly;
+    /// <summary>A recovery may have made the addressee drop the request, so it gets another copy.</summary>
+    public bool MustRepeat;
+
+    /// <summary>How many such copies were sent. Only a refusal of the last one proves that the addressee has none.</summary>
+    public uint Repeats;
 
     /// <summary>The user wants the conversion under way canceled; a new master has to be told again.</summary>
     public bool CancelWanted;
@@ -73,11 +79,11 @@ internal class LocalLock(ulong number, Route route, string? owner)
     public LocalLock? Previous;
     public LocalLock? Next;
 
-    /// <summary>An operation is under way, and no master has been sent it.</summary>
-    public bool IsUnsent => State == LocalLockState.Asking && SentTo == MemberId.None;
+    /// <summary>An operation is under way, and has yet to be sent, or to be sent again.</summary>
+    public bool IsUnsent => State == LocalLockState.Asking && (SentTo == MemberId.None || MustRepeat);
 
     public LockMessageBody.Request ToRequest() =>
-        new(Resource, Number, Operation, Requested, Flags) { Parent = Branch?.ParentNumber ?? 0, Range = Range };
+        new(Resource, Number, Operation, Requested, Flags) { Parent = Branch?.ParentNumber ?? 0, Range = Range, Repeats = Repeats };
 
     /// <summary>Makes it a sub-lock, on the resource of this name below the parent's.</summary>
     public void Attach(ResourceName resource, LocalLock parent)

@@ -24,10 +24,16 @@ internal sealed class LocalLocks(int unpacked)
     private LocalLock? _walked;
     private bool _isWalking;
 
+    // The one that NextInTurn returns next; null: the first.
+    private LocalLock? _inTurn;
+
     public int Count => _locks.Count + _packed.Count;
 
     /// <summary>The locks, by number, whose release is kept back.</summary>
     public SortedSet<ulong> KeptReleases { get; } = [];
+
+    /// <summary>The number of the newest lock, which may have ended.</summary>
+    public ulong NewestNumber { get; private set; }
 
     /// <summary>The first one that is not packed.</summary>
     public LocalLock? First { get; private set; }
@@ -88,6 +94,20 @@ internal sealed class LocalLocks(int unpacked)
         return _walked;
     }
 
+    /// <summary>Goes round and round the locks that are not packed; null without any.</summary>
+    public LocalLock? NextInTurn()
+    {
+        LocalLock? next = _inTurn ?? First;
+        _inTurn = next?.Next;
+        return next;
+    }
+
+    /// <summary>The locks in one tree whose release is kept back.</summary>
+    public IEnumerable<LocalLock> KeptReleasesOn(Route route) =>
+        KeptReleases.Select(number => TryGetValue(number, out LocalLock? local) ? local : null)
+            .OfType<LocalLock>()
+            .Where(local => local.Route == route);
+
     public void AddRoute(Route added) => _routes.Add(added.Name, added);
 
     public void RemoveRoute(Route removed) => _routes.Remove(removed.Name);
@@ -96,6 +116,7 @@ internal sealed class LocalLocks(int unpacked)
     public void Add(LocalLock added)
     {
         added.Route.Locks++;
+        NewestNumber = added.Number;
         Append(added);
         for (int looks = 0; looks < LooksForOne && !_isWalking; looks++)
         {
@@ -129,6 +150,11 @@ internal sealed class LocalLocks(int unpacked)
             _next = removed.Next;
         }
 
+        if (removed == _inTurn)
+        {
+            _inTurn = removed.Next;
+        }
+
         if (removed.Previous is null)
         {
             First = removed.Next;
@@ -157,6 +183,7 @@ internal sealed class LocalLocks(int unpacked)
         First = null;
         Last = null;
         _next = null;
+        _inTurn = null;
     }
 
     private void Append(LocalLock added)

@@ -22,6 +22,9 @@ internal sealed class OperationSender(
     /// <summary>False if the lock's operation is kept for <see cref="SendWhatWasKept"/>.</summary>
     public bool MaySend(LocalLock local) => view.IsServing || early.TryRoute(local);
 
+    /// <summary>False while an operation in this tree would be kept back: the tree is withheld, paused or outside the summary.</summary>
+    public bool IsOpen(Route route) => !ownMaster.Withholds(route.Name) && IsInSummary(route) && !route.IsPaused;
+
     /// <summary>Sends the operation under way to the master, or finds out first who that is.</summary>
     public void Ask(LocalLock asking)
     {
@@ -32,30 +35,13 @@ internal sealed class OperationSender(
         }
 
         Route route = asking.Route;
-        if (ownMaster.Withholds(route.Name))
+        if (!IsOpen(route))
         {
-            return; // asked again after the next recovery
-        }
-
-        if (view.Summary is { } summary && !IsAllowed(summary, route))
-        {
-            summary.Keep(asking.Number);
+            Keep(asking);
             return;
         }
 
-        if (route.IsPaused)
-        {
-            route.Waiting.Add(asking.Number);
-            return;
-        }
-
-        MemberId master = view.Policy == MasteringPolicy.LowestSlot ? view.Server : route.Master;
-        if (master == MemberId.None && route is { LookupUnderWay: false, Waiting.Count: 0 } && ownMaster.Masters(route.Name))
-        {
-            master = view.Self;
-            route.Since = view.Generation;
-        }
-
+        MemberId master = asking.MustRepeat ? asking.SentTo : FindMaster(route);
         if (master == MemberId.None)
         {
             route.Waiting.Add(asking.Number);
@@ -63,12 +49,13 @@ internal sealed class OperationSender(
             return;
         }
 
-        route.Master = master;
         if (master != view.Self && !_lettingGo && channel.TryHoldBack(master, asking.Number))
         {
             return;
         }
 
+        asking.Repeats += asking.MustRepeat ? 1U : 0;
+        asking.MustRepeat = false;
         asking.SentTo = master;
         asking.SentOperation = asking.Operation;
         if (master == view.Self && view.MayServe)
@@ -86,8 +73,20 @@ internal sealed class OperationSender(
         ownMaster.Submit(master, body);
     }
 
-    public void SendRelease(LocalLock released)
+    /// <summary>False if the release waits for the end of a recovery or of a move.</summary>
+    public bool TrySendRelease(LocalLock released)
     {
+        if (released.Route.IsPaused)
+        {
+            released.Route.Waiting.Add(released.Number);
+            return false;
+        }
+
+        if (!MaySend(released))
+        {
+            return false;
+        }
+
         var body = new LockMessageBody.Unlock(released.Number)
         {
             Flags = released.Flags,
@@ -95,6 +94,7 @@ internal sealed class OperationSender(
         };
         routes.Unlink(released);
         ownMaster.Submit(released.SentTo, body);
+        return true;
     }
 
     public void SendCancel(LocalLock canceled)
@@ -113,16 +113,14 @@ internal sealed class OperationSender(
         ownMaster.Submit(canceled.SentTo, new LockMessageBody.Cancel(canceled.Number, canceled.Operation));
     }
 
-    /// <summary>Sends the request, conversion or cancel that a lock has kept back, if it has one.</summary>
-    public void SendKeptOperation(LocalLock kept)
+    /// <summary>Sends what has waited for a lookup or for the end of a move, in its order.</summary>
+    public void SendWaiting(Route route)
     {
-        if (kept.IsUnsent)
+        ulong[] waiting = [.. route.Waiting];
+        route.Waiting.Clear();
+        foreach (ulong number in waiting)
         {
-            Ask(kept);
-        }
-        else if (kept.State == LocalLockState.Asking && kept.CancelWanted)
-        {
-            SendCancel(kept);
+            SendKept(number);
         }
     }
 
@@ -134,28 +132,12 @@ internal sealed class OperationSender(
     {
         foreach (ulong number in locks.KeptReleases.Reverse().ToArray())
         {
-            if (!locks.TryGetValue(number, out LocalLock? local) || !MaySend(local))
-            {
-                continue;
-            }
-
-            if (local.Route.IsPaused && local.SentTo == local.Route.Master)
-            {
-                local.Route.Waiting.Add(number);
-            }
-            else
-            {
-                SendRelease(local);
-            }
+            SendKept(number);
         }
 
         foreach (ulong number in waits.Numbers())
         {
-            // One before it may have ended it.
-            if (locks.TryGetValue(number, out LocalLock? local) && MaySend(local))
-            {
-                SendKeptOperation(local);
-            }
+            SendKept(number);
         }
     }
 
@@ -208,30 +190,78 @@ internal sealed class OperationSender(
             route.IsFirstUse = master == view.Self && route is { Locks: 1, IsPaused: false };
         }
 
-        ulong[] waiting = [.. route.Waiting];
-        route.Waiting.Clear();
-        if (!view.IsServing)
+        SendWaiting(route);
+    }
+
+    // Sends the request, conversion, cancel or release that a lock has kept back, or keeps it again. An operation that was sent
+    // before it may have ended the lock.
+    private void SendKept(ulong number)
+    {
+        if (!locks.TryGetValue(number, out LocalLock? kept))
         {
-            return; // asked when the recovery is over
+            return;
         }
 
-        foreach (ulong number in waiting)
+        if (kept.State == LocalLockState.Releasing)
         {
-            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent)
+            TrySendRelease(kept);
+        }
+        else if (kept.IsUnsent)
+        {
+            if (MaySend(kept))
             {
-                Ask(local);
+                Ask(kept);
             }
+        }
+        else if (kept.State == LocalLockState.Asking && kept.CancelWanted)
+        {
+            SendCancel(kept);
         }
     }
 
-    private bool IsAllowed(OwnSummary summary, Route route)
+    // None while it is not known.
+    private MemberId FindMaster(Route route)
+    {
+        if (view.Policy == MasteringPolicy.LowestSlot)
+        {
+            route.Master = view.Server;
+        }
+        else if (route is { LookupUnderWay: false, Waiting.Count: 0 } && route.Master == MemberId.None && ownMaster.Masters(route.Name))
+        {
+            route.Master = view.Self;
+            route.Since = view.Generation;
+        }
+
+        return route.Master;
+    }
+
+    // An operation in a withheld tree is asked again after the next recovery.
+    private void Keep(LocalLock asking)
+    {
+        Route route = asking.Route;
+        if (ownMaster.Withholds(route.Name))
+        {
+            return;
+        }
+
+        if (IsInSummary(route))
+        {
+            route.Waiting.Add(asking.Number);
+        }
+        else
+        {
+            view.Summary!.Keep(asking.Number);
+        }
+    }
+
+    private bool IsInSummary(Route route)
     {
         if (Mutants.IsOn(view.InterimMutation, InterimMutation.LockBeyondSummary))
         {
             return true;
         }
 
-        return summary.Allows(route.Name);
+        return view.Summary?.Allows(route.Name) != false;
     }
 
     private void LookUp(Route route)

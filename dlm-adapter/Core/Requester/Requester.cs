@@ -15,8 +15,6 @@ internal sealed class Requester(
     OperationSender sender,
     int maxDepth)
 {
-    private ulong _lastNumber;
-
     public int LockCount => locks.Count;
 
     public int KeptReleases => locks.KeptReleases.Count;
@@ -28,9 +26,10 @@ internal sealed class Requester(
     {
         LocalLock? above = FindParent(parent, resource);
         Route route = above?.Route ?? routes.Use(resource);
+        ulong number = locks.NewestNumber + 1;
         LocalLock asked = terms.Range is { } range
-            ? new LocalRangeLock(++_lastNumber, route, terms.Owner, range)
-            : new LocalLock(++_lastNumber, route, terms.Owner);
+            ? new LocalRangeLock(number, route, terms.Owner, range)
+            : new LocalLock(number, route, terms.Owner);
         asked.Requested = mode;
         asked.Flags = flags;
         if (above is not null)
@@ -216,11 +215,6 @@ internal sealed class Requester(
     private void GiveUpRequest(LocalLock canceled, bool isReported)
     {
         MemberId whoMayKnow = canceled.Undelivered ? canceled.Route.Master : canceled.SentTo;
-        if (whoMayKnow == MemberId.None)
-        {
-            whoMayKnow = canceled.Formerly;
-        }
-
         canceled.Undelivered = false;
         canceled.IsHeld = false;
         waits.End(canceled);
@@ -246,17 +240,10 @@ internal sealed class Requester(
         released.Flags = flags;
         released.State = LocalLockState.Releasing;
         released.SentTo = master;
-        if (released.Route.IsPaused && master == released.Route.Master)
+        if (!sender.TrySendRelease(released))
         {
-            released.Route.Waiting.Add(released.Number);
+            locks.KeptReleases.Add(released.Number);
         }
-        else if (sender.MaySend(released))
-        {
-            sender.SendRelease(released);
-            return;
-        }
-
-        locks.KeptReleases.Add(released.Number);
     }
 
     private LocalLock? Find(LockId id) =>

@@ -64,6 +64,9 @@ internal abstract class HostedLock
     /// </summary>
     protected internal virtual Mastering.LockUse? OnUseQuestion(Mastering.UseQuestion question) => Mastering.LockUse.InUse;
 
-    /// <summary>The space has ended with this lock in it. The last report.</summary>
+    /// <summary>Its user learns of a loss only from the end of the lock space.</summary>
+    protected internal virtual bool IsLostOnlyWithSpace => false;
+
+    /// <summary>The space has ended with this lock in it, or the lock alone is lost. The last report.</summary>
     protected internal abstract void OnLost(string reason);
 }

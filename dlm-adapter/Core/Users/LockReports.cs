@@ -51,7 +51,7 @@ internal sealed class LockReports(LockSpaceCore core, UserLocks users)
 
         if (completion.Status == LockStatus.Lost)
         {
-            ReportRefusedReplay(asked);
+            ReportLoss(asked);
             return;
         }
 
@@ -101,16 +101,20 @@ internal sealed class LockReports(LockSpaceCore core, UserLocks users)
             ? DeadlockText.Describe(broken.Cycle, core.Members)
             : ""; // two conversions that waited for each other: found when the second came
 
-    private void ReportRefusedReplay(HostedLock refused)
+    private void ReportLoss(HostedLock lost)
     {
         if (core.State == LockSpaceState.Ended)
         {
             return; // That completes every lock as lost too, and UserLocks.End reports it.
         }
 
-        refused.Held = new LockGrant(LockMode.NL, FencingToken.None, Demoted: true);
-        refused.OnLost($"the replayed lock on '{refused.Resource}' was given away meanwhile");
-        if (refused is HostedOrphan outdated)
+        // The failure ends the member, which tells every user.
+        Invariant.Check(!lost.IsLostOnlyWithSpace, "a held lock is in its master's table");
+        lost.Held = new LockGrant(LockMode.NL, FencingToken.None, Demoted: true);
+        lost.OnLost(core.Effects.Missing.Contains(lost.Id)
+            ? $"the master of '{lost.Resource}' does not know this lock, so another may hold it; report this as a bug"
+            : $"the replayed lock on '{lost.Resource}' was given away meanwhile");
+        if (lost is HostedOrphan outdated)
         {
             users.Orphans.Purge(outdated);
         }

@@ -31,6 +31,7 @@ internal static class BodyReader
         {
             Parent = wire.Request.Parent,
             Range = RangeCodec.Read(wire.Request.Range),
+            Repeats = wire.Request.Repeats,
         },
         Proto.LockSpaceMessage.BodyOneofCase.Convert => new LockMessageBody.Convert(
             Positive(wire.Convert.Number, "number"),
@@ -66,7 +67,12 @@ internal static class BodyReader
         Proto.LockSpaceMessage.BodyOneofCase.AskUse => TryCodec.Read(wire.AskUse),
         Proto.LockSpaceMessage.BodyOneofCase.UseAnswered => TryCodec.Read(wire.UseAnswered),
         Proto.LockSpaceMessage.BodyOneofCase.NotMaster => new LockMessageBody.NotMaster(
-            Positive(wire.NotMaster.Number, "number"), Operation(wire.NotMaster.Operation)),
+            Positive(wire.NotMaster.Number, "number"), Operation(wire.NotMaster.Operation))
+        {
+            Repeats = wire.NotMaster.Repeats,
+        },
+        Proto.LockSpaceMessage.BodyOneofCase.CheckLocks => new LockMessageBody.CheckLocks(Numbers(wire.CheckLocks)),
+        Proto.LockSpaceMessage.BodyOneofCase.LocksMissing => new LockMessageBody.LocksMissing(Numbers(wire.LocksMissing)),
         Proto.LockSpaceMessage.BodyOneofCase.Blocking => new LockMessageBody.Blocking(
             Positive(wire.Blocking.Number, "number"), Mode(wire.Blocking.BlockedMode)),
         Proto.LockSpaceMessage.BodyOneofCase.Survey => InquiryCodec.Read(wire.Survey),
@@ -98,6 +104,12 @@ internal static class BodyReader
             wire.TestimonyPart.Part.Memory, wire.TestimonyPart.IsLast, wire.TestimonyPart.IsOwnDeclaration),
         _ => MoveCodec.Read(wire) ?? throw Bad("kind of message", (ulong)wire.BodyCase),
     };
+
+    private static ulong[] Numbers(Proto.LockNumbers wire)
+    {
+        CheckBatch(wire.Numbers.Count);
+        return [.. wire.Numbers.Select(number => Positive(number, "number"))];
+    }
 
     private static ResourceName[] Names(Proto.Mastered wire)
     {

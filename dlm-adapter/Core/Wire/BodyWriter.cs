@@ -33,6 +33,7 @@ internal static class BodyWriter
                     Flags = (uint)request.Flags,
                     Parent = request.Parent,
                     Range = RangeCodec.Write(request.Range),
+                    Repeats = request.Repeats,
                 };
                 break;
             case LockMessageBody.Convert convert:
@@ -80,7 +81,13 @@ internal static class BodyWriter
                 wire.UseAnswered = TryCodec.Write(answer);
                 break;
             case LockMessageBody.NotMaster refused:
-                wire.NotMaster = new Proto.NotMaster { Number = refused.Number, Operation = refused.Operation };
+                wire.NotMaster = new() { Number = refused.Number, Operation = refused.Operation, Repeats = refused.Repeats };
+                break;
+            case LockMessageBody.CheckLocks asked:
+                wire.CheckLocks = new() { Numbers = { asked.Numbers } };
+                break;
+            case LockMessageBody.LocksMissing missing:
+                wire.LocksMissing = new() { Numbers = { missing.Numbers } };
                 break;
             case LockMessageBody.Blocking blocking:
                 wire.Blocking = new Proto.Blocking { Number = blocking.Number, BlockedMode = (uint)blocking.BlockedMode };

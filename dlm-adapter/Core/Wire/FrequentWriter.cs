@@ -17,7 +17,7 @@ internal static class FrequentWriter
         return message.Body switch
         {
             null => head,
-            LockMessageBody.Request { Range: null } request =>
+            LockMessageBody.Request { Range: null, Repeats: 0 } request =>
                 head + FieldWriter.LengthOfMessage(FrequentReader.Request, LengthOf(request)),
             LockMessageBody.Unlock { Value.IsNone: true } unlock => head + FieldWriter.LengthOfMessage(FrequentReader.Unlock, LengthOf(unlock)),
             LockMessageBody.Completed { Value.IsNone: true, Deadlock: null, Range: null, Obstacles: null, IsEarly: false }

@@ -154,6 +154,8 @@ internal sealed class QuickResource : HostedLock
         return LockUse.InUse; // as far as it is still held
     }
 
+    protected internal override bool IsLostOnlyWithSpace => true;
+
     protected internal override void OnLost(string reason) => _owner.Lose(this);
 
     private void SettleIfClosed(long holders)

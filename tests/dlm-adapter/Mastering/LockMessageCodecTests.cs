@@ -29,6 +29,8 @@ public sealed class LockMessageCodecTests
         new LockMessageBody.Completed(3, 2, LockStatus.Deadlock, LockMode.PW, Token, true),
         new LockMessageBody.Completed(3, 2, LockStatus.Granted, LockMode.PW, Token, false) { Value = Value, ValueSequence = 8, ValueNotValid = true },
         new LockMessageBody.NotMaster(3, 1),
+        new LockMessageBody.Request(Name, 4, 1, LockMode.PR, LockFlags.None) { Repeats = 2 },
+        new LockMessageBody.NotMaster(4, 1) { Repeats = 2 },
         new LockMessageBody.Blocking(3, LockMode.CW),
         new LockMessageBody.PhaseDone(RecoveryPhase.Locks, new Generation(6), new Generation(8), 64),
         new LockMessageBody.Introduction(LockSpaceOptions.MaxWeight),

@@ -117,6 +117,8 @@ public sealed class LockMessageFuzzTests(ITestOutputHelper output)
                 new LockMessageBody.Request(name, 4, 1, LockMode.EX, LockFlags.NoQueue) { Parent = 3 },
                 new LockMessageBody.Convert(3, 2, LockMode.CR, LockFlags.ValBlk) { Value = value },
                 new LockMessageBody.Cancel(3, 2),
+                new LockMessageBody.CheckLocks([3, 4]),
+                new LockMessageBody.LocksMissing([4]),
                 new LockMessageBody.Unlock(ulong.MaxValue),
                 new LockMessageBody.Unlock(7) { Flags = LockFlags.ValBlk, Value = value },
                 new LockMessageBody.Completed(3, 2, LockStatus.Granted, LockMode.PW, token, true) { ValueSequence = 8 },

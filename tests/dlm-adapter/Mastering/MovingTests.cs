@@ -148,6 +148,34 @@ public sealed class MovingTests
     }
 
     [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(3, false)]
+    public void Beside_a_released_member_only_that_one_gives_trees_away(ulong released, bool moves)
+    {
+        var space = new LockSpaceDriver(MasteringPolicy.Directory);
+        LockSpaceOptions today = space.Options;
+        LockSpaceOptions former =
+            today with { Abilities = Abilities.All & ~Abilities.ExactRoutes, MoveMutations = MoveMutations.MoveBesideReleased };
+        foreach (ulong member in (ulong[])[1, 2, 3])
+        {
+            space.Options = member == released ? former : today;
+            space.Add(member, (int)member);
+        }
+
+        space.Started();
+        Lock(space, 1, "r", LockMode.NL);
+        for (int period = 0; period < 6; period++)
+        {
+            Use(space, 2, 50);
+            space.Tick(Period);
+            space.DeliverAll();
+        }
+
+        Assert.Equal(moves ? 1 : 0, space[2].Counters.TreesTaken);
+    }
+
+    [Theory]
     [InlineData(1, 0, 100, false)] // who weighs nothing wants nothing
     [InlineData(5, 1, 100, false)]
     [InlineData(1, 5, 15, true)] // though the master uses it more

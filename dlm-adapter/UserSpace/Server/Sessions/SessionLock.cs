@@ -158,7 +158,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
     protected internal override void OnLost(string reason)
     {
-        // When the space ends, the session tells its client once for all locks. Otherwise a replayed lock was refused.
+        // When the space ends, the session tells its client once for all locks. Otherwise this one alone is lost.
         if (!session.Space.Loss.IsLost)
         {
             session.LogRefusal(reason);

@@ -53,6 +53,20 @@ public sealed class TestimonyTests
     }
 
     [Fact]
+    public void An_unused_tree_that_is_withheld_is_not_granted_ahead_of_the_core()
+    {
+        ResourceName name = ResourceName.Create(_space.NameFor(1));
+        _space.Unlock(_space.Request(1, name.Text, LockMode.EX));
+        _space.Unlock(_space.Request(1, name.Text, LockMode.EX)); // The route of a first lock ends with it.
+        Assert.True(_space[1].CanGrantAtOnce(name, _space.Now));
+
+        Restart(new UnfencedMember(LockSpaceDriver.MemberOf(9, 2), new Generation(1)));
+
+        Assert.Equal((LockSpaceState.Granting, true), (_space[1].State, _space[1].Parts.Table.IsIdle(name)));
+        Assert.False(_space[1].CanGrantAtOnce(name, _space.Now));
+    }
+
+    [Fact]
     public void An_unfenced_member_that_was_in_no_generation_blocks_nothing()
     {
         string name = _space.NameFor(3);

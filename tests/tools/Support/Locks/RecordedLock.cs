@@ -75,7 +75,7 @@ public sealed partial class RecordedLock
             throw;
         }
 
-        ValueBlock? seen = _isSet ? null : Seen();
+        var seen = _isSet ? null : Seen();
         _isSet &= before == LockMode.PW && mode == LockMode.EX;
         TimeSpan answered = _history.Now;
         Record(called, answered, LockCall.Conversion(Number, before, _held.Mode, _held.Token, _held.WasDemoted, given, seen, invalidates));

@@ -1,0 +1,11 @@
+namespace Cluster.Locks.Mastering;
+
+/// <summary>The parts of a <see cref="LockSpaceCore"/> that hold its state, for the audits of the simulations.</summary>
+internal readonly record struct LockSpaceParts(
+    LockSpaceView View,
+    LocalLocks Locks,
+    LockTable Table,
+    ResourceDirectory Directory,
+    ReliableChannel Channel,
+    AnswerReceiver Answers,
+    TreeMover Mover);
