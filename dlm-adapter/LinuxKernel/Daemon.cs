@@ -105,7 +105,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
 
         ClientSetup clients = new(_logger);
         clients.Start();
-        using PosixLockService? posix = PosixLockService.Start(context, settings.PosixScope);
+        using PosixLockService? posix = PosixLockService.Start(context, settings);
         KernelSurvey before = _kernel.Survey();
 
         // While it is open the kernel sends events. When it closes, however this process ends, the kernel stops its lock spaces.

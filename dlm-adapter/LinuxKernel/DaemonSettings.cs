@@ -6,7 +6,7 @@ namespace Cluster.Locks.LinuxKernel;
 
 /// <summary>The command line, understood. If <c>Address</c> names none, the node's own are used.</summary>
 internal sealed record DaemonSettings(
-    string MemberSocket, KernelAddress Address, Evidence RequiredEvidence, TimeSpan JoinTimeout)
+    string MemberSocket, KernelAddress Address, Evidence RequiredEvidence, TimeSpan JoinTimeout, bool MovesTrees = true)
 {
     /// <summary>
     /// Where POSIX locks listen. Only one address other than the default restricts them: without a second path for them, the

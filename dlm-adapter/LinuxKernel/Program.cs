@@ -60,18 +60,24 @@ internal static class Program
             Min = 1,
             Max = 3600,
         };
+        Option<string> moves = OneOf(
+            "--moves",
+            "Whether the POSIX locks of a file that this node masters move to the node that uses them most. "
+                + "Set it to off on every node to stop all moves.",
+            ["on", "off"]);
         Option<string> logLevel = OneOf(
             "--log-level", "Minimum log level. The log goes to standard error.", ["information", "debug", "warning", "error"]);
         RootCommand root = new("cluster-dlmd: controls the kernel's lock manager for GFS2, OCFS2, lvmlockd and md-cluster.")
         {
-            socket, address, protocol, evidence, joinTimeout, logLevel,
+            socket, address, protocol, evidence, joinTimeout, moves, logLevel,
         };
         root.SetAction((parsed, _) => RunAsync(
             new DaemonSettings(
                 parsed.GetRequiredValue(socket),
                 new KernelAddress(parsed.GetValue(address) ?? [], parsed.GetRequiredValue(protocol) == Sctp),
                 Read<Evidence>(parsed, evidence),
-                joinTimeout.Read(parsed)),
+                joinTimeout.Read(parsed),
+                MovesTrees: parsed.GetRequiredValue(moves) == "on"),
             Read<LogLevel>(parsed, logLevel)));
         return root;
     }

@@ -24,10 +24,10 @@ internal sealed class PosixHost : IDisposable
     private volatile bool _isStopped;
 
     /// <exception cref="FormatException">The journal has another format.</exception>
-    public PosixHost(IPlockDevice device, JournalFile journal, ILease lease, ILogger logger)
+    public PosixHost(IPlockDevice device, JournalFile journal, ILease lease, ILogger logger, bool movesTrees)
     {
         (_device, _journal, _lease, _logger) = (device, journal, lease, logger);
-        _driver = new PosixDriver(journal, device, Send);
+        _driver = new PosixDriver(journal, device, Send, movesTrees: movesTrees);
         _thread = new Thread(Run) { Name = "posix locks", IsBackground = true };
         _thread.Start();
     }

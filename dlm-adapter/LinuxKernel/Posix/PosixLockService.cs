@@ -31,14 +31,14 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
     /// <exception cref="IOException">The journal or the address can't be used.</exception>
     public PosixLockService(
         IPlockDevice device, string journal, IPEndPoint listen, NodeId self, ILease lease, ILogger logger,
-        NodeNetworks networks = default)
+        NodeNetworks networks = default, bool movesTrees = true)
     {
         (_device, _logger) = (device, logger);
         _network = Listen(listen, self, logger, networks);
         try
         {
             _journal = new JournalFile(journal);
-            _host = new PosixHost(device, _journal, lease, logger);
+            _host = new PosixHost(device, _journal, lease, logger, movesTrees);
         }
         catch (Exception e) when (e is FormatException or ArgumentException or InvalidOperationException)
         {
@@ -51,14 +51,15 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
 
     /// <summary>Serves this machine's kernel.</summary>
     /// <exception cref="IOException">The device, the journal or the address can't be used.</exception>
-    public static PosixLockService Start(DaemonContext context, ListenScope scope) => new(
+    public static PosixLockService Start(DaemonContext context, DaemonSettings settings) => new(
         new PlockDevice("/dev/dlm_plock"),
         Path.Combine(context.StateFolder, "posix", "journal"),
         new IPEndPoint(context.Address, Port),
         context.Self,
         context.Membership.Lease,
         context.Loggers.CreateLogger<PosixLockService>(),
-        new NodeNetworks(() => context.Membership.Current, scope));
+        new NodeNetworks(() => context.Membership.Current, settings.PosixScope),
+        settings.MovesTrees);
 
     public Task<GroupJoinOptions> OpenAsync(KernelSpace space, GroupJoinOptions options, CancellationToken cancellation)
     {

@@ -283,6 +283,7 @@ public sealed class Lockd : IAsyncDisposable
             // release 0.6.0, which masters otherwise than a lockd of that release and would grant a lock twice.
             RequiresKind = !settings.Spaces.Contains(space),
             Weight = rules.Weight,
+            MovesTrees = rules.MovesTrees,
             RequiredEvidence = rules.RequiredEvidence,
             Advertise = settings.Advertise,
             ValueBlockSize = rules.ValueBlockSize,

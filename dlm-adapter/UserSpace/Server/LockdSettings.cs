@@ -48,6 +48,9 @@ public sealed record LockdSettings
     /// <summary>This node's share of the mastering, 0 to 10; see <see cref="InProcess.LockSpaceSettings.Weight"/>.</summary>
     public int Weight { get; init; } = 1;
 
+    /// <summary>Whether resources that this node masters move to the node that uses them most.</summary>
+    public bool MovesTrees { get; init; } = true;
+
     /// <summary>For tests: changes the options of each member.</summary>
     internal Func<Hosting.LockSpaceHostOptions, Hosting.LockSpaceHostOptions>? AdjustMember { get; init; }
 

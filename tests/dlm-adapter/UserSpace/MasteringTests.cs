@@ -60,6 +60,16 @@ public sealed class MasteringTests : IAsyncDisposable
             "the resource to move");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_setting_for_moves_reaches_the_core(bool moves)
+    {
+        Lockd lockd = await _lockds.StartAsync(settings => Named(settings) with { MovesTrees = moves });
+
+        Assert.Equal(moves, lockd.Hosts.Single().Core.Parts.View.Options.Moving != MovingOptions.Off);
+    }
+
     private static LockdSettings Named(LockdSettings settings) => settings with { Spaces = ["s"] };
 
     private static LockdSettings Loaded(LockdSettings settings, int percent) =>

@@ -56,6 +56,14 @@ public sealed class SpaceOptionsTests
     }
 
     [Fact]
+    public void Moves_can_be_turned_off_for_all_spaces_or_for_some()
+    {
+        LockdSettings some = Read("--per-space j*:moves=off"), most = Read("--moves off --per-space j*:moves=on");
+        Assert.Equal((true, false), (LockSpaceRules.Of(some, "a").MovesTrees, LockSpaceRules.Of(some, "j").MovesTrees));
+        Assert.Equal((false, true), (LockSpaceRules.Of(most, "a").MovesTrees, LockSpaceRules.Of(most, "j").MovesTrees));
+    }
+
+    [Fact]
     public void The_policy_for_holders_differs_by_space()
     {
         LockdSettings settings =
@@ -72,6 +80,8 @@ public sealed class SpaceOptionsTests
     [InlineData("--max-spaces 1025", "from 0 to 1024")]
     [InlineData("--leave-after 0", "from 1 to")]
     [InlineData("--weight 11", "from 0 to 10")]
+    [InlineData("--moves no", "Write on or off")]
+    [InlineData("--per-space a:moves=0", "moves is on or off")]
     [InlineData("--per-space a", "PATTERN:KEY=VALUE")]
     [InlineData("--per-space A:weight=1", "is no pattern")]
     [InlineData("--per-space a:", "is not KEY=VALUE")]

@@ -21,7 +21,8 @@ internal sealed class PosixDriver
         IJournalMemory memory,
         IPlockDevice device,
         Action<List<(uint Space, OutgoingMessage Message)>> send,
-        PosixMutation mutation = PosixMutation.None)
+        PosixMutation mutation = PosixMutation.None,
+        bool movesTrees = true)
     {
         PosixLedger ledger = new(mutation);
         _journal = new PosixJournal(memory, ledger);
@@ -30,7 +31,7 @@ internal sealed class PosixDriver
             ledger.Written = ledger.LastAnswers.Count;
         }
 
-        (_view, _device, _send) = (new PosixView(ledger, mutation), device, send);
+        (_view, _device, _send) = (new PosixView(ledger, mutation, movesTrees), device, send);
         Core = new PosixCore(_view);
     }
 

@@ -4,11 +4,13 @@ using Cluster.Locks.Mastering;
 namespace Cluster.Locks.LinuxKernel.Posix;
 
 /// <summary>What the parts of a <see cref="PosixCore"/> share: the ledger, the time, the lease and the effects.</summary>
-internal sealed class PosixView(PosixLedger ledger, PosixMutation mutation)
+internal sealed class PosixView(PosixLedger ledger, PosixMutation mutation, bool movesTrees)
 {
     public PosixLedger Ledger => ledger;
 
     public PosixMutation Mutation => mutation;
+
+    public MovingOptions Moving { get; } = movesTrees ? new MovingOptions() : MovingOptions.Off;
 
     public MonotonicTime Now { get; set; }
 

@@ -10,7 +10,8 @@ internal sealed record LockSpaceRules(
     TimeSpan DeadlockInterval,
     int Weight,
     TimeSpan NoticeTimeout,
-    HolderPolicy Holders)
+    HolderPolicy Holders,
+    bool MovesTrees = true)
 {
     /// <summary>Applies the overrides that match, in their order.</summary>
     public static LockSpaceRules Of(LockdSettings settings, string space) => settings.Overrides
@@ -22,12 +23,14 @@ internal sealed record LockSpaceRules(
                 settings.DeadlockInterval,
                 settings.Weight,
                 settings.NoticeTimeout,
-                settings.Holders),
+                settings.Holders,
+                settings.MovesTrees),
             (rules, each) => new LockSpaceRules(
                 each.RequiredEvidence ?? rules.RequiredEvidence,
                 each.ValueBlockSize ?? rules.ValueBlockSize,
                 each.DeadlockInterval ?? rules.DeadlockInterval,
                 each.Weight ?? rules.Weight,
                 each.NoticeTimeout ?? rules.NoticeTimeout,
-                new HolderPolicy(each.LateHolder ?? rules.Holders.Action, each.HolderTimeout ?? rules.Holders.Timeout)));
+                new HolderPolicy(each.LateHolder ?? rules.Holders.Action, each.HolderTimeout ?? rules.Holders.Timeout),
+                each.MovesTrees ?? rules.MovesTrees));
 }

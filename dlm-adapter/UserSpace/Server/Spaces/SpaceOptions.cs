@@ -12,7 +12,7 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed class SpaceOptions
 {
     private const string Keys =
-        "allow, evidence, value-block-size, deadlock-interval, weight, notice-timeout, late-holder or holder-timeout";
+        "allow, evidence, value-block-size, deadlock-interval, weight, moves, notice-timeout, late-holder or holder-timeout";
 
     private static readonly LockdSettings Defaults = new() { ClientSocket = "", Listen = new(0, 0) };
 
@@ -47,6 +47,14 @@ internal sealed class SpaceOptions
         0,
         LockSpaceOptions.MaxWeight);
 
+    private readonly Option<string> _moves = new("--moves")
+    {
+        Description = "Whether resources that this node masters move to the node that uses them most. "
+            + "Set it to off on every node to stop all moves.",
+        HelpName = "on|off",
+        DefaultValueFactory = _ => "on",
+    };
+
     private readonly Option<SpaceOverride[]> _overrides = new("--per-space")
     {
         Description = $"Sets {Keys} for the lock spaces that match, as in "
@@ -57,6 +65,13 @@ internal sealed class SpaceOptions
 
     public SpaceOptions()
     {
+        _moves.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: not ("on" or "off") } token])
+            {
+                result.AddError($"--moves: '{token.Value}' is not known. Write on or off.");
+            }
+        });
         _allowed.Validators.Add(result =>
         {
             foreach (Token token in result.Tokens.Where(token => !SpaceNames.IsPattern(token.Value)))
@@ -66,7 +81,7 @@ internal sealed class SpaceOptions
         });
     }
 
-    public Option[] All => [_allowed, _maxSpaces, _leaveAfter, _weight, _overrides];
+    public Option[] All => [_allowed, _maxSpaces, _leaveAfter, _weight, _moves, _overrides];
 
     public LockdSettings Apply(ParseResult parsed, LockdSettings settings) => settings with
     {
@@ -74,6 +89,7 @@ internal sealed class SpaceOptions
         MaxSpaces = parsed.GetValue(_maxSpaces),
         LeaveAfter = _leaveAfter.Read(parsed),
         Weight = parsed.GetValue(_weight),
+        MovesTrees = parsed.GetValue(_moves) == "on",
         Overrides = parsed.GetValue(_overrides) ?? [],
     };
 
@@ -115,6 +131,10 @@ internal sealed class SpaceOptions
         {
             Weight = WholeNumber(value, 0, LockSpaceOptions.MaxWeight)
                 ?? throw new FormatException($"weight is 0 to {LockSpaceOptions.MaxWeight}"),
+        },
+        ["moves", string value] => before with
+        {
+            MovesTrees = value is "on" or "off" ? value == "on" : throw new FormatException("moves is on or off"),
         },
         ["notice-timeout", string value] => before with { NoticeTimeout = ClientOptions.NoticeTimeout().Read(value) },
         ["holder-timeout", string value] => before with { HolderTimeout = ClientOptions.HolderTimeout().Read(value) },

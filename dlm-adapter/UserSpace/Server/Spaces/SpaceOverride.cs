@@ -19,6 +19,9 @@ public sealed record SpaceOverride(string Pattern)
     /// <summary>See <see cref="LockdSettings.Weight"/>.</summary>
     public int? Weight { get; init; }
 
+    /// <summary>See <see cref="LockdSettings.MovesTrees"/>.</summary>
+    public bool? MovesTrees { get; init; }
+
     /// <summary>See <see cref="LockdSettings.NoticeTimeout"/>.</summary>
     public TimeSpan? NoticeTimeout { get; init; }
 

@@ -20,6 +20,7 @@ internal sealed class RangeMember(PosixView view, uint space, MemberId self)
         Self = self,
         JoinsFamilies = true,
         NotifiesHolders = false,
+        Moving = view.Moving,
 
         // These links stand for the kernel's, which may be in use while they are idle.
         MaxMeshMembers = int.MaxValue,
