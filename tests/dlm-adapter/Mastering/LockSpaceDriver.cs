@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Locks.Mastering.Tests.Audit;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 
@@ -217,6 +218,9 @@ internal sealed class LockSpaceDriver
             Tick(TimeSpan.Zero);
         }
     }
+
+    /// <summary>Audits the members if their messages have settled, and says whether they have.</summary>
+    public bool TryAudit() => LockSpaceAudit.TryCheck([.. _cores.Values]);
 
     public void LoseAll() => _underWay.Clear();
 

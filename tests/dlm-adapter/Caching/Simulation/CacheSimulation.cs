@@ -68,6 +68,7 @@ internal sealed partial class CacheSimulation(ulong seed)
             _space.Tick(Step);
             ulong link = _random.Below(4) + 1;
             _space.DeliverAll((from, to) => from == link && to % 2 == (ulong)step % 2);
+            _space.TryAudit();
             PassEffects();
             Array.ForEach(_clients, Run);
             RunDeadlines();

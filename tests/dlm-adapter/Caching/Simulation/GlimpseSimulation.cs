@@ -46,6 +46,7 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
             _space.Tick(Step);
             (ulong sender, ulong receiver) = (1 + _random.Below(3), 1 + _random.Below(3));
             _space.DeliverAll((from, to) => from == sender && to == receiver);
+            _space.TryAudit();
             User acting = _users[_random.Below(3)];
             Write(acting);
             Glimpse(acting);

@@ -27,7 +27,7 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
     /// <summary>The lock summary that its last member has left.</summary>
     public string LastSummary { get; private set; } = "";
 
-    public bool HasInput => IsRunning && (Core.HasBacklog || Changes.Count > 0 || _inbox.Exists(link => link.Messages.Count > 0));
+    public bool HasInput => IsRunning && (Core.HasBacklog || Changes.Count > 0 || _inbox.Exists(HasArrived));
 
     public byte[] File { get; set; } = [];
 
@@ -38,7 +38,10 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
 
     public Queue<Action<LockSpaceCore>> Changes { get; } = [];
 
-    private LockSpaceCore Core => _core!;
+    /// <summary>Until <see cref="InterimGroup.Now"/> has reached the time, nothing arrives from that member.</summary>
+    public (MemberId Peer, MonotonicTime Until) SlowLink { get; set; }
+
+    public LockSpaceCore Core => _core!;
 
     public void Start()
     {
@@ -105,7 +108,7 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
         {
             change(Core);
         }
-        else if (_inbox.FindAll(link => link.Messages.Count > 0) is { Count: > 0 } links)
+        else if (_inbox.FindAll(HasArrived) is { Count: > 0 } links)
         {
             (MemberId peer, Queue<byte[]> messages) = links[random.Next(links.Count)];
             Core.Receive(peer, LockMessageCodec.Decode(messages.Dequeue()), group.Now);
@@ -151,6 +154,9 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
     }
 
     public void ReleaseAll() => Locks.FindAll(each => each.Parent is null).ForEach(Release);
+
+    private bool HasArrived((MemberId Peer, Queue<byte[]> Messages) link) =>
+        link.Messages.Count > 0 && (link.Peer != SlowLink.Peer || group.Now >= SlowLink.Until);
 
     // The commit and its answer are steps of their own.
     private void Publish(string summary)

@@ -1,4 +1,6 @@
 using Cluster.Consensus;
+using Cluster.Locks.Mastering.Tests.Audit;
+using Cluster.Locks.Mastering.Tests.Simulation;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 
@@ -30,6 +32,7 @@ internal sealed class InterimSimulation
             IdleResource = TimeSpan.FromMilliseconds(seed % 2 == 0 ? 5 : 10_000),
             Moving = new MovingOptions { Period = TimeSpan.FromMilliseconds(10), PeriodsAhead = 1, LeastRate = 1 },
             LocksAtHand = 2,
+            CheckHeldLocksEvery = TimeSpan.FromMilliseconds(100),
             SliceSize = seed % 3 == 0 ? 8 : 512,
         };
         options = adjust?.Invoke(options) ?? options;
@@ -122,6 +125,12 @@ internal sealed class InterimSimulation
         if (_random.Next(StepsInRound / 2) < faults)
         {
             Disturb(node);
+        }
+
+        if (faults > 0 && _random.Next(StepsInRound / 4) == 0)
+        {
+            TimeSpan delay = TimeSpan.FromMilliseconds(_random.Next(200));
+            node.SlowLink = (_group.Nodes[_random.Next(_group.Nodes.Count)].Self.Id, _group.Now + delay);
         }
     }
 
@@ -334,6 +343,7 @@ internal sealed class InterimSimulation
     private void Settle()
     {
         List<InterimNode> running = Running;
+        _group.Nodes.ForEach(node => node.SlowLink = default);
         for (int period = 0; period < 8; period++)
         {
             do
@@ -343,6 +353,24 @@ internal sealed class InterimSimulation
             while (running.Exists(node => node.HasInput));
 
             _group.Now += TimeSpan.FromMilliseconds(50);
+        }
+
+        Audit(running);
+    }
+
+    // A run goes on after a failed audit, so that a mutant shows what it does to users too.
+    private void Audit(List<InterimNode> running)
+    {
+        try
+        {
+            if (LockSpaceAudit.TryCheck(running.ConvertAll(node => node.Core)))
+            {
+                _group.Seen.Add(running.Count < _group.Nodes.Count ? "audit beside an absent node" : "audit");
+            }
+        }
+        catch (Violation broken)
+        {
+            _group.Violations.Add(broken.Message);
         }
     }
 }

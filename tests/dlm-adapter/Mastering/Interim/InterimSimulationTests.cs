@@ -10,7 +10,7 @@ public sealed class InterimSimulationTests
     private static readonly string[] s_cases =
     [
         "interim beside 1 generations", "interim beside 2 generations", "restart of all survivors", "restart of some survivors",
-        nameof(LockMessageBody.TreeEnd), nameof(LockMessageBody.Forget),
+        nameof(LockMessageBody.TreeEnd), nameof(LockMessageBody.Forget), "audit", "audit beside an absent node",
     ];
 
     [Fact]

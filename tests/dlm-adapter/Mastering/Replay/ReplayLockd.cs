@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership;
@@ -21,6 +22,9 @@ internal sealed class ReplayLockd(ReplayGroup group, GroupMember self, LockSpace
 
     public List<Connection> Connections { get; } = [];
 
+    /// <summary>Until <see cref="ReplayGroup.Now"/> has reached the time, nothing arrives from that member.</summary>
+    public (MemberId Peer, MonotonicTime Until) SlowLink { get; set; }
+
     /// <summary>Takes one input that waits, if the one drawn has any.</summary>
     public void Step(Random random)
     {
@@ -34,7 +38,7 @@ internal sealed class ReplayLockd(ReplayGroup group, GroupMember self, LockSpace
             Connection from = talking[random.Next(talking.Count)];
             Handle(from, from.Up.Dequeue());
         }
-        else if (_inbox.Where(each => each.Value.Count > 0).ToArray() is { Length: > 0 } links)
+        else if (_inbox.Where(each => each.Value.Count > 0 && !IsSlow(each.Key)).ToArray() is { Length: > 0 } links)
         {
             (MemberId peer, Queue<byte[]> link) = links[random.Next(links.Length)];
             core.Receive(peer, LockMessageCodec.Decode(link.Dequeue()), group.Now);
@@ -46,6 +50,8 @@ internal sealed class ReplayLockd(ReplayGroup group, GroupMember self, LockSpace
 
         CarryOut();
     }
+
+    private bool IsSlow(MemberId peer) => peer == SlowLink.Peer && group.Now < SlowLink.Until;
 
     private void Handle(Connection from, ClientMessage message)
     {
@@ -160,6 +166,7 @@ internal sealed class ReplayLockd(ReplayGroup group, GroupMember self, LockSpace
             }
         }
 
+        group.Checker.Violations.AddRange(core.Effects.Missing.Select(id => $"missing: the master of {id} does not know it"));
         foreach (LockCompletion done in core.Effects.Completions)
         {
             if (!_locks.TryGetValue(done.Id, out (Connection Of, ulong Number) asked))

@@ -1,3 +1,6 @@
+using Cluster.Locks.Mastering.Tests.Audit;
+using Cluster.Locks.Mastering.Tests.Simulation;
+
 namespace Cluster.Locks.Mastering.Tests.Replay;
 
 /// <summary>
@@ -9,12 +12,14 @@ internal sealed class ReplaySimulation
     private const int Nodes = 3;
     private const int StepsWithFaults = 6000;
     private const int MaxStepsToFinish = 20_000;
+    private const int StepsBetweenAudits = 10;
 
     private readonly Random _random;
     private readonly ReplayGroup _group;
     private readonly List<ReplayUser> _users = [];
     private readonly Dictionary<ReplayUser, int> _pausedUntil = [];
     private int _step;
+    private string? _failedAudit;
 
     private ReplaySimulation(
         int seed, ReplayMutation mutation, ReplayFault fault, Func<LockSpaceOptions, LockSpaceOptions>? adjust)
@@ -25,6 +30,8 @@ internal sealed class ReplaySimulation
             Self = new Membership.MemberId(1),
             Policy = seed % 3 == 0 ? MasteringPolicy.LowestSlot : MasteringPolicy.Directory,
             SliceSize = seed % 4 == 0 ? 3 : 512,
+            Moving = new MovingOptions { Period = TimeSpan.FromMilliseconds(10), PeriodsAhead = 1, LeastRate = 1 },
+            CheckHeldLocksEvery = TimeSpan.FromMilliseconds(20),
         };
         _group = new ReplayGroup(adjust?.Invoke(options) ?? options, mutation, fault, new ReplayChecker());
         _users.AddRange(Enumerable.Range(0, 2 * Nodes).Select(each => new ReplayUser(_group, each % Nodes)));
@@ -48,6 +55,11 @@ internal sealed class ReplaySimulation
             simulation.Checker.Violations.Add($"crash: {e.Message}");
         }
 
+        if (simulation._failedAudit is { } audit)
+        {
+            simulation.Checker.Violations.Add(audit);
+        }
+
         return simulation.Checker;
     }
 
@@ -63,6 +75,7 @@ internal sealed class ReplaySimulation
             }
 
             Disturb(user);
+            Audit();
         }
 
         _users.FindAll(each => !each.IsOver).ForEach(each => each.GiveUp());
@@ -105,8 +118,30 @@ internal sealed class ReplaySimulation
         }
     }
 
+    // A run goes on after a failed audit, so that a mutant shows what it does to users too.
+    private void Audit()
+    {
+        try
+        {
+            if (_step % StepsBetweenAudits == 0 && _failedAudit is null
+                && LockSpaceAudit.TryCheck([.. _group.Members.Where(each => each.IsRunning).Select(each => each.Core)]))
+            {
+                Checker.Count("audit");
+            }
+        }
+        catch (Violation broken)
+        {
+            _failedAudit = broken.Message;
+        }
+    }
+
     private void Disturb(ReplayUser user)
     {
+        if (_random.Next(1000) == 0 && _group.RunningOn(user.Node) is { } to && _group.RunningOn(_random.Next(Nodes)) is { } from)
+        {
+            to.SlowLink = (from.Self.Id, _group.Now + TimeSpan.FromMilliseconds(_random.Next(200)));
+        }
+
         int chance = _random.Next(4000);
         ReplayLockd? its = _group.RunningOn(user.Node);
         if (chance < 1)

@@ -10,7 +10,7 @@ public sealed class ReplaySimulationTests
     private static readonly string[] s_cases =
     [
         "replayed lock", "replayed sub-lock", "replayed conversion", "replayed request", "restart during replay",
-        "restart of all", "late client", "death in the window", "window passed", "refused claim",
+        "restart of all", "late client", "death in the window", "window passed", "refused claim", "audit",
     ];
 
     [Fact]

@@ -59,7 +59,7 @@ internal sealed class DeadlockJudge(TimeSpan interval, LockLedger ledger, Func<L
     {
         Broken++;
         WaitEdge victim = broken.Cycle[^1];
-        if (victim.Waiter != broken.Id || victim.Operation != broken.Operation || !WasThere(broken))
+        if (victim.Waiter != broken.Id || victim.Operation != broken.Operation || !(WasThere(broken) || IsThere(broken)))
         {
             throw new Violation($"phantom: {broken.Id} was refused for what was never a deadlock: {string.Join(", ", broken.Cycle)}");
         }
@@ -93,6 +93,16 @@ internal sealed class DeadlockJudge(TimeSpan interval, LockLedger ledger, Func<L
     private bool WasThere(BrokenDeadlock broken) =>
         _ever.TryGetValue((broken.Id, broken.Operation), out List<HashSet<LockId>>? all)
         && all.Exists(deadlock => broken.Cycle.All(edge => deadlock.Contains(edge.Waiter)));
+
+    // The input that ends a recovery may queue a request and refuse it, and the world is not looked at in between. By what the users
+    // know, each waiter is excluded by a lock that the next waiter's transaction holds.
+    private bool IsThere(BrokenDeadlock broken) => Enumerable.Range(0, broken.Cycle.Count).All(at =>
+        ledger.Find(broken.Cycle[at].Waiter) is { IsAsking: true } waiter
+        && ledger.Find(broken.Cycle[at].Blocker!.Value.Id) is { IsHeld: true, IsAsking: false } blocker
+        && blocker.Resource == waiter.Resource
+        && LockLedger.Meet(waiter.Id, waiter.Terms, blocker.Id, blocker.Terms)
+        && !LockCompatibility.AreCompatible(blocker.Mode, waiter.Asked)
+        && transactionOf(blocker.Id) == transactionOf(broken.Cycle[(at + 1) % broken.Cycle.Count].Waiter));
 
     private (LockId Id, uint Operation) KeyOf(LockId id) => (id, ledger.Find(id)!.Operation);
 }

@@ -44,6 +44,7 @@ internal sealed class LoadedSpace
             _space.DeliverAll();
             _space.Tick(TimeSpan.FromSeconds(1));
             _space.DeliverAll();
+            _space.TryAudit();
             _space.Forget();
             if (Master != before)
             {

@@ -22,7 +22,9 @@ internal sealed partial class SimulatedSpace
         }
 
         var id = new MemberId(++_lastId);
-        var joined = new SimulatedMember(id, slot, _log.Count, new LockSpaceCore(WithRelease(_template with { Self = id, Weight = id.Value % 4 == 0 ? 0 : 1 + (int)(id.Value % 2) })));
+        int weight = id.Value % 4 == 0 ? 0 : 1 + (int)(id.Value % 2);
+        LockSpaceOptions options = WithRelease(_template with { Self = id, Weight = _isRoaming ? 1 : weight });
+        var joined = new SimulatedMember(id, slot, _log.Count, new LockSpaceCore(options));
         foreach (SimulatedMember other in _members)
         {
             var link = new SimulatedLink(other, joined);
@@ -140,6 +142,9 @@ internal sealed partial class SimulatedSpace
             link.IsCut = false;
         }
 
+        _slow.Clear();
+        _mayDelay = false;
+        Settle();
         for (int round = 0; round < 3000; round++)
         {
             if (HealRound())
@@ -175,6 +180,7 @@ internal sealed partial class SimulatedSpace
             }
         }
 
+        TryAudit();
         if (Judge is not null)
         {
             busy |= TransactionsGoOn();

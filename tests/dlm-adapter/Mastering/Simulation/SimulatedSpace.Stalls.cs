@@ -117,6 +117,8 @@ internal sealed partial class SimulatedSpace
                     busy |= IsAwake(link.High) && Deliver(link, toLow: false);
                 }
             }
+
+            TryAudit();
         }
     }
 

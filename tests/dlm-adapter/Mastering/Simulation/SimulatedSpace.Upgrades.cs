@@ -23,6 +23,14 @@ internal sealed partial class SimulatedSpace
     /// <summary>Every third member recovers as release 0.8.0 does.</summary>
     public bool MixesContinuity { get; init; }
 
+    /// <summary>
+    /// Every third member is one of release 0.9.0: it moves trees beside any member, does not name the copy of a request that it
+    /// refuses, and answers no check of held locks.
+    /// </summary>
+    public bool MixesRoutes { get; init; }
+
+    public MoveMutations MoveMutations { get; init; }
+
     /// <summary>Grants that users got while their member recovered.</summary>
     public int EarlyGrants { get; private set; }
 
@@ -36,11 +44,12 @@ internal sealed partial class SimulatedSpace
 
     private LockSpaceOptions WithRelease(LockSpaceOptions options)
     {
-        options = options with { SliceSize = SliceSize };
+        options = options with { SliceSize = SliceSize, MoveMutations = MoveMutations };
         options = IsLarge ? options with { MaxMeshMembers = _random.Chance(0.1) ? 3 : 1 } : options;
-        if (MixesContinuity && options.Self.Value % 3 == 0)
+        if ((MixesContinuity || MixesRoutes) && options.Self.Value % 3 == 0)
         {
-            return options with { Abilities = Abilities.All & ~Abilities.Continuity };
+            Abilities lacking = Abilities.ExactRoutes | (MixesContinuity ? Abilities.Continuity : Abilities.None);
+            return options with { Abilities = Abilities.All & ~lacking, MoveMutations = MoveMutations.MoveBesideReleased };
         }
 
         if (!MixesReleases)

@@ -29,6 +29,9 @@ internal sealed partial class SimulatedSpace
     private ulong _lastId = 100;
     private Generation _generation;
     private readonly bool _faulty;
+
+    // Users hold few locks briefly, and members seldom fail. So trees move often, and past members that have no lock in them.
+    private readonly bool _isRoaming;
     private readonly List<string>? _trace;
     private bool _isStopped = true;
     private List<SimulatedMember> _current = [];
@@ -44,22 +47,25 @@ internal sealed partial class SimulatedSpace
     {
         Ledger.HasRanges = ranges is not null;
         _trace = trace;
+        SliceSize = 2 << (int)(seed / 3 % 4);
         _random = new SplitMix64(seed);
         _isHectic = transactions && seed % 3 == 0;
         _faulty = seed % 5 != 0 && !_isHectic; // some runs are calm, for the crowd at the locks
+        _isRoaming = !transactions && seed % 7 < 3;
         _template = new LockSpaceOptions
         {
             Self = new MemberId(1),
-            Policy = seed % 2 == 0 ? MasteringPolicy.Directory : MasteringPolicy.LowestSlot,
+            Policy = seed % 4 == 1 ? MasteringPolicy.LowestSlot : MasteringPolicy.Directory,
             Mutations = mutations,
             RangeMutations = ranges ?? RangeMutations.None,
             IdleResource = TimeSpan.FromMilliseconds(20 + (30 * (double)(seed % 3))),
             RetransmitAfter = TimeSpan.FromMilliseconds(60),
             AcknowledgeAfter = TimeSpan.FromMilliseconds(5),
+            CheckHeldLocksEvery = TimeSpan.FromMilliseconds(25),
             ValueBlockSize = 8,
             BatchSize = 1 + (int)(seed % 4),
             MaxEarlyMessages = 4 + (int)(seed % 60),
-            LocksAtHand = (int)(seed % 4) * 2,
+            LocksAtHand = (int)(seed / 4 % 4) * 2,
             MaxUnacknowledged = seed % 3 == 0 ? 3 + (int)(seed % 5) : 1000,
             Moving = new MovingOptions
             {
@@ -67,7 +73,7 @@ internal sealed partial class SimulatedSpace
                 PeriodsAhead = 1,
                 LeastRate = 1,
                 MostLocks = 4 + (int)(seed % 16),
-                MostAtOnce = (int)(seed % 4), // with 0 none
+                MostAtOnce = seed % 16 == 0 ? 0 : 1 + (int)(seed / 2 % 3), // with 0 none
                 Patience = TimeSpan.FromMilliseconds(20 + (30 * (seed % 7))),
             },
             DeadlockInterval = transactions ? LongestInterval / (_isHectic ? 8 : 1) : TimeSpan.FromSeconds(1),
@@ -78,7 +84,7 @@ internal sealed partial class SimulatedSpace
     public LockLedger Ledger { get; } = new();
 
     /// <summary>The most entries that one input may visit.</summary>
-    public int SliceSize { get; init; } = 64;
+    public int SliceSize { get; init; }
 
     public int HistoryLimit { get; init; } = Cluster.Linearizability.LinearizabilityChecker.DefaultLimit;
 
@@ -91,6 +97,7 @@ internal sealed partial class SimulatedSpace
 
     public void Run(int steps)
     {
+        _mayDelay = !_isHectic;
         int first = 2 + (int)_random.Below(3);
         for (int i = 0; i < first; i++)
         {
@@ -102,6 +109,7 @@ internal sealed partial class SimulatedSpace
             _now += TimeSpan.FromMicroseconds(_random.Below(1500));
             Step();
             ChangeReleasesAndLoads();
+            TryAudit();
         }
 
         Heal();
@@ -114,6 +122,15 @@ internal sealed partial class SimulatedSpace
         ulong choice = _random.Below(1000);
         switch (choice)
         {
+            case < 8 when _mayDelay:
+                BeginOrEndDelay();
+                break;
+            case < 100 when _isRoaming:
+                TickOne(Any(_members));
+                break;
+            case < 200 when _isRoaming:
+                PassRound(TimeSpan.Zero);
+                break;
             case < 500:
                 DeliverOne();
                 break;
@@ -129,13 +146,13 @@ internal sealed partial class SimulatedSpace
             case < 970:
                 RenewLease(Any(_members));
                 break;
-            case < 980 when _faulty:
+            case < 980 when _faulty && (!_isRoaming || _random.Chance(0.2)):
                 BreakOrMend();
                 break;
-            case < 983 when _faulty:
+            case < 983 when _faulty && (!_isRoaming || _random.Chance(0.3)):
                 CutOff();
                 break;
-            case < 985 when !_isHectic:
+            case < 985 when !_isHectic && (!_isRoaming || _members.Count < 3 || _random.Chance(0.1)):
                 Join();
                 break;
             default:
@@ -166,7 +183,7 @@ internal sealed partial class SimulatedSpace
         SimulatedMember to = toLow ? link.Low : link.High;
         SimulatedMember from = toLow ? link.High : link.Low;
         bool mustNotice = toLow ? link.LowMustNotice : link.HighMustNotice;
-        if (!to.Runs)
+        if (!to.Runs || IsSlow(link, toLow))
         {
             return false;
         }
@@ -272,6 +289,7 @@ internal sealed partial class SimulatedSpace
 
         JudgeDeadlocks(member);
         CheckAgreement(member);
+        NoteThresholds(member);
         if (IsLarge)
         {
             _barriers.Check(member.Core);
@@ -291,6 +309,7 @@ internal sealed partial class SimulatedSpace
             if (_links.TryGetValue(Key(member.Id, outgoing.To), out SimulatedLink? link))
             {
                 link.Send(member, LockMessageCodec.Encode(outgoing.Message));
+                DelaySometimes(link, toLow: member == link.High, isRepeat ? null : outgoing.Message.Body);
             }
         }
 
@@ -299,6 +318,11 @@ internal sealed partial class SimulatedSpace
             if (!hasLease && completion.Status == LockStatus.Granted)
             {
                 throw new Violation($"S2: {member.Id} reported a grant without a lease: {completion}");
+            }
+
+            if (effects.Missing.Contains(completion.Id))
+            {
+                throw new Violation($"missing: the master of {completion.Id} does not know it");
             }
 
             _trace?.Add($"{_now} {member.Id}: {completion}");

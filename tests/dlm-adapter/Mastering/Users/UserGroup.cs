@@ -1,5 +1,6 @@
 using Cluster.Consensus;
 using Cluster.Locks.Hosting;
+using Cluster.Locks.Mastering.Tests.Audit;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering.Tests.Simulation;
@@ -66,6 +67,8 @@ internal sealed class UserGroup(LockTableMutations orphanMutations, UserLockMuta
                 Assert.True(delivered < 100_000, "the messages never end");
                 DeliverFrom(_underWay[0].From);
             }
+
+            LockSpaceAudit.TryCheck(Members.ConvertAll(member => member.Core));
         }
     }
 

@@ -1,5 +1,6 @@
 using Cluster.Consensus;
 using Cluster.Locks.Mastering;
+using Cluster.Locks.Mastering.Tests.Audit;
 using Cluster.Membership;
 
 namespace Cluster.Locks.LinuxKernel.Posix.Tests;
@@ -128,6 +129,8 @@ internal sealed class PosixCluster(PosixMutation mutation = PosixMutation.None)
         {
             Assert.True(steps < 100_000, "the nodes never come to rest");
         }
+
+        LockSpaceAudit.TryCheck([.. Nodes.Select(node => node.Driver?.Core.RangesOf(Fcntl.Space)).OfType<LockSpaceCore>()]);
     }
 
     public void Pass(TimeSpan time)
