@@ -1,8 +1,9 @@
+using Cluster.Locks.Mastering.Tests.Search;
 using Cluster.Locks.Networks.Tests;
 using Cluster.Locks.UserSpace.Tests;
 using Xunit.Runner.InProc.SystemConsole;
 
-// The tests, and the client process that some of them start and kill.
+// The tests, the client process that some of them start and kill, and ./cluster verify.
 if (args is ["hold", .. string[] rest])
 {
     await LockHolder.RunAsync(rest);
@@ -12,6 +13,11 @@ if (args is ["hold", .. string[] rest])
 if (args is ["two-networks", string scenario, string addressing])
 {
     return await NetworkScenarios.RunAsync(scenario, addressing);
+}
+
+if (args is ["verify", .. string[] options])
+{
+    return VerifyCommand.Run(options);
 }
 
 return await ConsoleRunner.Run(args);

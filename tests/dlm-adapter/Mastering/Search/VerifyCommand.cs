@@ -1,0 +1,50 @@
+namespace Cluster.Locks.Mastering.Tests.Search;
+
+/// <summary><c>./cluster verify</c>: the exhaustive searches of the lock core.</summary>
+internal static class VerifyCommand
+{
+    private const string Usage = "usage: ./cluster verify [--quick] [--mutant NAME]";
+
+    /// <summary>Each leaves out some of the things in <see cref="Whole"/>, or has others in their place.</summary>
+    public static IReadOnlyList<SearchBounds> Quick { get; } =
+    [
+        new() { Moves = 2, GiveUps = 1, Requests = 1, Cancels = 1 },
+        new() { Moves = 1, Requests = 1, Conversions = 1, Releases = 1 },
+        new() { Moves = 1, Requests = 1, Timeouts = 1 },
+        new() { Moves = 1, GiveUps = 1, Restarts = 1 },
+        new() { Requests = 1, Cancels = 1, Restarts = 1 },
+    ];
+
+    public static IReadOnlyList<SearchBounds> Whole { get; } =
+    [
+        new() { Moves = 2, GiveUps = 1, Requests = 1, Cancels = 1, Timeouts = 1, Restarts = 1 },
+    ];
+
+    /// <summary>Exits with 0 if no invariant breaks, 1 if one does, and 2 for wrong usage.</summary>
+    public static int Run(string[] arguments)
+    {
+        string[] rest = Array.FindAll(arguments, each => each != "--quick");
+        string[] mutants = Enum.GetNames<MoveMutations>()[1..];
+        if (rest is not ([] or ["--mutant", _]) || (rest is [_, string name] && !mutants.Contains(name)))
+        {
+            Console.Error.WriteLine($"verify: can't use '{string.Join(' ', rest)}'. Mutants: {string.Join(", ", mutants)}.\n{Usage}");
+            return 2;
+        }
+
+        MoveMutations mutant = rest is [_, string chosen] ? Enum.Parse<MoveMutations>(chosen) : MoveMutations.None;
+        Console.WriteLine("Every interleaving of three members and one resource, with its directory entry at each member in turn.");
+        Console.WriteLine($"m1 is the master, and at first: {string.Join("; or ", MoveSearch.Beginnings.Select(each => each.Name))}.");
+        foreach (SearchBounds bounds in rest.Length < arguments.Length ? Quick : [.. Quick, .. Whole])
+        {
+            SearchResult result = MoveSearch.Run(bounds, options => options with { MoveMutations = mutant });
+            Console.WriteLine(result);
+            if (result.Counterexample is not null)
+            {
+                return 1;
+            }
+        }
+
+        Console.WriteLine("No invariant breaks within these bounds.");
+        return 0;
+    }
+}
