@@ -85,7 +85,11 @@ internal sealed class LockMessageRouter(
                 view.Effects.Tries.Arrived.Enqueue((from, body));
                 break;
             case LockMessageBody.NotMaster refused:
-                answers.OnNotMaster(from, refused);
+                if (answers.OnNotMaster(from, refused))
+                {
+                    sender.AskAgain([refused.Number]);
+                }
+
                 break;
             case LockMessageBody.CheckLocks asked when current:
                 check.OnCheck(from, asked.Numbers);

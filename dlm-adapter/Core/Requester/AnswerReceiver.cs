@@ -138,7 +138,8 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         }
     }
 
-    public void OnNotMaster(MemberId from, LockMessageBody.NotMaster refusal)
+    /// <summary>True if the request can go to another member at once. Otherwise a tick repeats it, if it was refused.</summary>
+    public bool OnNotMaster(MemberId from, LockMessageBody.NotMaster refusal)
     {
         if (!locks.TryGetValue(refusal.Number, out LocalLock? local)
             || local.State != LocalLockState.Asking
@@ -147,7 +148,7 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
             || local.SentTo != from
             || !IsOfLastCopy(from, refusal, local))
         {
-            return;
+            return false;
         }
 
         local.SentTo = MemberId.None;
@@ -158,7 +159,9 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         }
 
         _refused.Add(local.Number);
-        view.Arm(local.Route.Master == MemberId.None ? view.Now + view.Options.AcknowledgeAfter : view.Now);
+        view.Arm(view.Now + view.Options.AcknowledgeAfter);
+        MemberId known = view.Policy == MasteringPolicy.LowestSlot ? view.Server : local.Route.Master;
+        return view.IsServing && known != MemberId.None && known != from;
     }
 
     /// <summary>No table has the held lock. It stays here in NL, until its user releases it.</summary>

@@ -229,7 +229,7 @@ public sealed class ContinuityTests
     }
 
     [Fact]
-    public void A_release_that_waits_for_a_recovery_follows_its_tree()
+    public void A_tree_stays_while_a_release_in_it_waits_for_a_recovery()
     {
         _space.Options = _space.Options with { Abilities = Abilities.All & ~Abilities.Continuity, Moving = new MovingOptions() };
         _space.Add(4, 4);
@@ -242,7 +242,7 @@ public sealed class ContinuityTests
 
         // Member 3 gets the first report of member 4, but not the second.
         _space.DeliverAll((from, to) => from == 4 && to == 3);
-        for (int step = 0; step < 5000 && _space[2].Counters.TreesTaken == 0; step++)
+        for (int step = 0; step < 1000; step++)
         {
             LockId used = _space.Request(2, name, LockMode.NL);
             _space.Tick(TimeSpan.FromMilliseconds(10));
@@ -250,7 +250,8 @@ public sealed class ContinuityTests
             _space.Unlock(used);
         }
 
-        Assert.True(_space[2].Counters.TreesTaken == 1 && _space[3].State == LockSpaceState.Recovering);
+        Assert.Contains(_space.Sent, sent => sent is { To: 3, Body: LockMessageBody.Pause });
+        Assert.True(_space[2].Counters.TreesTaken == 0 && _space[3].State == LockSpaceState.Recovering);
         Settle();
         Assert.True(_space.IsGranted(Ask(2, name, LockMode.EX)));
     }
