@@ -10,10 +10,14 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 (cd docs && find . \( -name bin -o -name obj -o -name packages.lock.json -o -name '.?*' \) -prune -o -type f \
   -regextype posix-extended -regex '.*\.(md|png|svg|json|yaml|cs|py)' -exec cp --parents -t "$out" {} +)
 
-# The source tree is not installed, so a link that leaves docs/ keeps only its text.
+# The contributors' pages are no part of the manual. The decisions stay, because the guarantees and the chart's values cite them.
+rm -r "$out/internals"
+
+# Neither they nor the source tree are installed, so a link to them keeps only its text.
 sed -i -E 's|\[([^]]*)\]\(\.\./[^)]*\)|\1|g' "$out"/*.md
 sed -i -E 's|\[([^]]*)\]\(\.\./\.\./[^)]*\)|\1|g' "$out"/*/*.md
 sed 's|](docs/|](|g' CHANGELOG.md >"$out/changelog.md"
+sed -i -E 's|\[([^]]*)\]\((\.\./)?internals/[^)]*\)|\1|g' "$out"/*.md "$out"/*/*.md
 
 grep -v '^#' packaging/moved-pages | while read -r old new; do
   mkdir -p "$(dirname "$out/$old")"
