@@ -97,7 +97,7 @@ public sealed class SimulationTests
     [InlineData(LockSpaceMutations.LoseValues, "history")]
     [InlineData(LockSpaceMutations.TrustDeadWriters, "history")]
     [InlineData(LockSpaceMutations.ForgetParents, "S8")]
-    [InlineData(LockSpaceMutations.MoveAtOnce, "liveness")]
+    [InlineData(LockSpaceMutations.MoveAtOnce, "audit")]
     [InlineData(LockSpaceMutations.LeaveTokensBehind, "S6")]
     public void A_deliberate_fault_is_caught(LockSpaceMutations mutation, string promise) => SeedHunt.AssertCaught(
         mutation,

@@ -45,6 +45,7 @@ public sealed class SlowLinkSimulationTests
     private static SimulatedSpace Create(int seed, MoveMutations mutant) => new((ulong)seed, LockSpaceMutations.None)
     {
         MixesRoutes = seed % 22 >= 11,
+        IsRestless = seed % 13 < 9,
         MoveMutations = mutant,
         HistoryLimit = HistoryLimit,
     };

@@ -24,7 +24,7 @@ public sealed class UpgradeSimulationTests
     [Tier(Tier.Shipped)]
     [Fact]
     public void A_table_that_is_kept_on_a_fallback_is_caught() =>
-        Assert.Matches("^(S8|invariant|history|liveness)", FirstCaught(LockSpaceMutations.KeepTableOnFallback));
+        Assert.Matches("^(S8|audit|invariant|history|liveness)", FirstCaught(LockSpaceMutations.KeepTableOnFallback));
 
     private static string FirstCaught(LockSpaceMutations mutation)
     {

@@ -30,7 +30,7 @@ public sealed class RangeSimulationTests(ITestOutputHelper output)
     [Theory]
     [InlineData(RangeMutations.RecoveryShrinks, "S8", false)]
     [InlineData(RangeMutations.MigrationShrinks, "range", false)]
-    [InlineData(RangeMutations.CancelGrantsNothing, "liveness", false)]
+    [InlineData(RangeMutations.CancelGrantsNothing, "audit", false)]
     [InlineData(RangeMutations.QueueHiddenFromSearch, "slow", true)]
     public void A_rarer_fault_is_caught(RangeMutations mutation, string promise, bool transactions) =>
         Catch(LockSpaceMutations.None, mutation, promise, transactions);

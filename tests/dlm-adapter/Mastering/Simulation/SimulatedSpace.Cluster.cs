@@ -23,7 +23,7 @@ internal sealed partial class SimulatedSpace
 
         var id = new MemberId(++_lastId);
         int weight = id.Value % 4 == 0 ? 0 : 1 + (int)(id.Value % 2);
-        LockSpaceOptions options = WithRelease(_template with { Self = id, Weight = _isRoaming ? 1 : weight });
+        LockSpaceOptions options = WithRelease(_template with { Self = id, Weight = IsRoaming ? 1 : weight });
         var joined = new SimulatedMember(id, slot, _log.Count, new LockSpaceCore(options));
         foreach (SimulatedMember other in _members)
         {

@@ -21,8 +21,14 @@ internal sealed partial class SimulatedSpace
 
     public int Audits { get; private set; }
 
-    /// <summary>False: a mutant has to be caught by what users see.</summary>
-    public bool IsAudited { get; init; } = true;
+    /// <summary>
+    /// Users give up their waits soon, and routes expire at once. So a member behind a slow link soon has nothing at the former
+    /// master, and finds the tree's next one.
+    /// </summary>
+    public bool IsRestless { get; init; }
+
+    // Users hold few locks briefly, and members seldom fail. So trees move often, and past members that have no lock in them.
+    private bool IsRoaming => _isRoamingSeed || IsRestless;
 
     private bool IsSlow(SimulatedLink link, bool toLow) => _slow.Contains((link, toLow));
 
@@ -113,7 +119,7 @@ internal sealed partial class SimulatedSpace
             return false;
         }
 
-        bool isSettled = IsAudited && LockSpaceAudit.TryCheck([.. _members.Where(each => each.Runs).Select(each => each.Core)]);
+        bool isSettled = LockSpaceAudit.TryCheck([.. _members.Where(each => each.Runs).Select(each => each.Core)]);
         Audits += isSettled ? 1 : 0;
         return isSettled;
     }

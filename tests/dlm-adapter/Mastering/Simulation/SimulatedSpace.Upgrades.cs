@@ -45,6 +45,16 @@ internal sealed partial class SimulatedSpace
     private LockSpaceOptions WithRelease(LockSpaceOptions options)
     {
         options = options with { SliceSize = SliceSize, MoveMutations = MoveMutations };
+        if (IsRestless)
+        {
+            options = options with
+            {
+                IdleResource = TimeSpan.FromMilliseconds(1),
+                CheckHeldLocksEvery = TimeSpan.FromMilliseconds(500),
+                Moving = options.Moving with { Patience = TimeSpan.FromMilliseconds(5) },
+            };
+        }
+
         options = IsLarge ? options with { MaxMeshMembers = _random.Chance(0.1) ? 3 : 1 } : options;
         if ((MixesContinuity || MixesRoutes) && options.Self.Value % 3 == 0)
         {

@@ -23,7 +23,7 @@ internal sealed partial class SimulatedSpace
         }
 
         List<UserLock> own = [.. Ledger.Locks.Where(user => user.Id.Owner == member.Id)];
-        if (own.Count == 0 || (own.Count < (_isRoaming ? 2 : MostLocksOfOne) && _random.Chance(0.4)))
+        if (own.Count == 0 || (own.Count < (IsRoaming ? 2 : MostLocksOfOne) && _random.Chance(0.4)))
         {
             Request(member);
         }
@@ -37,7 +37,7 @@ internal sealed partial class SimulatedSpace
 
     private void Request(SimulatedMember member)
     {
-        LockMode mode = _isRoaming && _random.Chance(0.7) ? LockMode.PR : RandomMode();
+        LockMode mode = IsRoaming && _random.Chance(0.7) ? LockMode.PR : RandomMode();
         LockFlags flags = LockFlags.None;
         flags |= RandomFlags();
         flags |= mode == LockMode.NL && _random.Chance(0.5) ? LockFlags.Expedite : 0;
@@ -47,7 +47,7 @@ internal sealed partial class SimulatedSpace
             ? [.. Ledger.Locks.Where(user => user.Id.Owner == member.Id && user.IsHeld && user.Resource.Length <= 3)]
             : [];
         UserLock? parent = parents.Length == 0 ? null : parents[(int)_random.Below((ulong)parents.Length)];
-        string name = parent is null ? Roots[(int)_random.Below(_isRoaming ? 2 : (ulong)Roots.Length)] : SubResource;
+        string name = parent is null ? Roots[(int)_random.Below(IsRoaming ? 2 : (ulong)Roots.Length)] : SubResource;
         var terms = new WaitTerms { Range = RandomRange() };
         flags = FitToRanges(flags, terms.Range);
         FencingToken? foreseen = parent is null && terms.Range == default ? Foresee(member, name) : null;
@@ -61,7 +61,7 @@ internal sealed partial class SimulatedSpace
     {
         if (user.IsAsking)
         {
-            if (_random.Chance(0.1) && !user.CancelTried)
+            if (_random.Chance(IsRestless ? 0.6 : 0.1) && !user.CancelTried)
             {
                 user.CancelTried = true;
                 Expect(LockCallResult.Accepted, member.Core.Cancel(user.Id, _now), user);

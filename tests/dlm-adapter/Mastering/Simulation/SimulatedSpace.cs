@@ -30,8 +30,7 @@ internal sealed partial class SimulatedSpace
     private Generation _generation;
     private readonly bool _faulty;
 
-    // Users hold few locks briefly, and members seldom fail. So trees move often, and past members that have no lock in them.
-    private readonly bool _isRoaming;
+    private readonly bool _isRoamingSeed;
     private readonly List<string>? _trace;
     private bool _isStopped = true;
     private List<SimulatedMember> _current = [];
@@ -51,7 +50,7 @@ internal sealed partial class SimulatedSpace
         _random = new SplitMix64(seed);
         _isHectic = transactions && seed % 3 == 0;
         _faulty = seed % 5 != 0 && !_isHectic; // some runs are calm, for the crowd at the locks
-        _isRoaming = !transactions && seed % 7 < 3;
+        _isRoamingSeed = !transactions && seed % 7 < 3;
         _template = new LockSpaceOptions
         {
             Self = new MemberId(1),
@@ -125,10 +124,10 @@ internal sealed partial class SimulatedSpace
             case < 8 when _mayDelay:
                 BeginOrEndDelay();
                 break;
-            case < 100 when _isRoaming:
+            case < 100 when IsRoaming:
                 TickOne(Any(_members));
                 break;
-            case < 200 when _isRoaming:
+            case < 200 when IsRoaming:
                 PassRound(TimeSpan.Zero);
                 break;
             case < 500:
@@ -146,13 +145,13 @@ internal sealed partial class SimulatedSpace
             case < 970:
                 RenewLease(Any(_members));
                 break;
-            case < 980 when _faulty && (!_isRoaming || _random.Chance(0.2)):
+            case < 980 when _faulty && (!IsRoaming || _random.Chance(0.2)):
                 BreakOrMend();
                 break;
-            case < 983 when _faulty && (!_isRoaming || _random.Chance(0.3)):
+            case < 983 when _faulty && (!IsRoaming || _random.Chance(0.3)):
                 CutOff();
                 break;
-            case < 985 when !_isHectic && (!_isRoaming || _members.Count < 3 || _random.Chance(0.1)):
+            case < 985 when !_isHectic && (!IsRoaming || _members.Count < 3 || _random.Chance(0.1)):
                 Join();
                 break;
             default:
