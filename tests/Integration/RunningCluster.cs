@@ -160,9 +160,12 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public async Task<string> GetTextAsync(NodeDefinition node, string path)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(node.ApiUrl, path));
-        request.Headers.Accept.ParseAdd("application/json");
-        using HttpResponseMessage answer = await _http.SendAsync(request, TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer = await LiveAnswer.SendAsync(async () =>
+        {
+            using HttpRequestMessage request = new(HttpMethod.Get, new Uri(node.ApiUrl, path));
+            request.Headers.Accept.ParseAdd("application/json");
+            return await _http.SendAsync(request, TestContext.Current.CancellationToken);
+        });
         return await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
     }
 

@@ -182,7 +182,7 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
 
     public async Task<string> GetTextAsync(string path)
     {
-        using HttpResponseMessage answer = await _http.GetAsync(Url(path));
+        using HttpResponseMessage answer = await LiveAnswer.SendAsync(() => _http.GetAsync(Url(path)));
         string body = await answer.Content.ReadAsStringAsync();
         Assert.True(answer.IsSuccessStatusCode, $"GET {path} on {Name}: {(int)answer.StatusCode} {body}");
         return body;
@@ -194,8 +194,8 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     public async Task SetLabelAsync(string key, string value)
     {
         string body = $$"""{ "who": "operator", "labels": { "{{key}}": "{{value}}" } }""";
-        using StringContent content = new(body, Encoding.UTF8, "application/json");
-        using HttpResponseMessage answer = await _http.PatchAsync(Url($"/v1/nodes/{Name}"), content);
+        using HttpResponseMessage answer = await LiveAnswer.SendAsync(
+            () => _http.PatchAsync(Url($"/v1/nodes/{Name}"), new StringContent(body, Encoding.UTF8, "application/json")));
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 

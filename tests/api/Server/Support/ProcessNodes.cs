@@ -129,9 +129,14 @@ internal sealed class ProcessNodes : IAsyncDisposable
     public async Task<HttpResponseMessage> SendAsync(int at, HttpMethod method, string path, string? body = null)
     {
         await Task.Delay(method == HttpMethod.Get ? s_pause : TimeSpan.Zero);
-        using HttpRequestMessage request = new(method, path);
-        request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
-        return await _clients[at].SendAsync(request);
+        return await (method == HttpMethod.Get ? LiveAnswer.SendAsync(OnceAsync) : OnceAsync());
+
+        async Task<HttpResponseMessage> OnceAsync()
+        {
+            using HttpRequestMessage request = new(method, path);
+            request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
+            return await _clients[at].SendAsync(request);
+        }
     }
 
     public Task<HttpResponseMessage> PostAsync(int at, string path, string body) => SendAsync(at, HttpMethod.Post, path, body);
