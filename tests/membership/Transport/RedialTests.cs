@@ -11,6 +11,7 @@ public sealed class RedialTests
         ConnectTimeout = TimeSpan.FromMinutes(10),
     };
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task A_connection_in_back_off_is_kept_until_a_new_one_gets_through()
     {
@@ -50,6 +51,7 @@ public sealed class RedialTests
         await ArrivesAsync(link, receiver, "after");
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task Addresses_that_are_silent_or_refuse_do_not_hide_the_next_one()
     {

@@ -49,7 +49,14 @@ internal sealed class Relay : IAsyncDisposable
         {
             foreach (Socket socket in _pairs.Select(pair => pair.Dialer).Where(each => !each.SafeHandle.IsClosed).Append(_listening))
             {
-                socket.SetRawSocketOption(SolSocket, AttachFilter, MemoryMarshal.AsBytes(program.AsSpan()));
+                try
+                {
+                    socket.SetRawSocketOption(SolSocket, AttachFilter, MemoryMarshal.AsBytes(program.AsSpan()));
+                }
+                catch (SocketException error) when (error.SocketErrorCode == SocketError.AccessDenied)
+                {
+                    Assert.Skip("this kernel lets only root attach a filter to a TCP socket");
+                }
             }
         }
 
