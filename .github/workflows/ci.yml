@@ -14,6 +14,7 @@ concurrency:
 
 env:
   CLUSTER_LOCKED_RESTORE: "true"
+  CLUSTER_ANALYZERS: "true"
 
 defaults:
   run:
@@ -47,5 +48,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
+      - run: ./cluster test ci --prepare
       - run: ./cluster test
+      - run: ./cluster test ci
       - run: ./cluster test shipped

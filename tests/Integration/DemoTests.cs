@@ -1,17 +1,12 @@
-using System.Diagnostics;
-using System.Text.Json;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
+using static Cluster.Tests.DevCluster.DemoRun;
 
 namespace Cluster.Integration.Tests;
 
-/// <summary>The demo as a user runs it.</summary>
+/// <summary>The variants of the demo. <c>FailoverTests</c> runs the plain one.</summary>
 public class DemoTests
 {
-    [Theory]
-    [InlineData("--stop", "leader", "observed-off")]
-    public Task The_demo_ends_well_and_reports_it(string option, string value, string evidence) => RunAsync(option, value, evidence);
-
     [Tier(Tier.Full)]
     [Fact]
     public Task The_demo_ends_well_when_a_follower_stops() => RunAsync("--stop", "follower", "observed-off");
@@ -68,41 +63,5 @@ public class DemoTests
         Assert.Equal((1, ""), (demo.ExitCode, demo.Output));
         Assert.Contains(cause, demo.Error, StringComparison.Ordinal);
         Assert.Contains("Set TMPDIR", demo.Error, StringComparison.Ordinal);
-    }
-
-    private static async Task RunAsync(
-        string option, string value, string evidence, string engine = Engines.BuiltIn, int toleranceMs = 6000)
-    {
-        string report = Path.GetTempFileName();
-        using Process demo = Process.Start(new ProcessStartInfo(
-            ProgramPaths.Clusterctl, ["demo", option, value, "--engine", engine, "--report", report])
-        {
-            RedirectStandardOutput = true,
-        })!;
-        string output = await demo.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await demo.WaitForExitAsync(TestContext.Current.CancellationToken);
-
-        Assert.True(demo.ExitCode == 0, output);
-        using JsonDocument json = JsonDocument.Parse(await File.ReadAllTextAsync(report, TestContext.Current.CancellationToken));
-        Assert.True(json.RootElement.GetProperty("ok").GetBoolean());
-        Assert.Equal(engine, json.RootElement.GetProperty("engine").GetString());
-        Assert.Equal(evidence, json.RootElement.GetProperty("evidence").GetString());
-        Assert.True(json.RootElement.GetProperty("countersExact").GetBoolean());
-        Assert.True(json.RootElement.GetProperty("tokensIncreasing").GetBoolean());
-        Dictionary<string, double> at = json.RootElement.GetProperty("timeline").EnumerateArray()
-            .DistinctBy(step => step.GetProperty("step").GetString())
-            .ToDictionary(step => step.GetProperty("step").GetString()!, step => step.GetProperty("atMs").GetDouble());
-        double proven = at[evidence == "observed-off" ? "observedOff" : "confirmed"];
-        Assert.True(at["inProcessGranting"] >= proven && at["userSpaceGranting"] >= proven, output);
-        Assert.Equal(toleranceMs, json.RootElement.GetProperty("toleranceMs").GetInt32());
-        Assert.Equal(toleranceMs > 0, json.RootElement.TryGetProperty("pause", out JsonElement pause));
-        if (toleranceMs > 0)
-        {
-            Assert.True(pause.GetProperty("sameIncarnation").GetBoolean() && pause.GetProperty("locksKept").GetBoolean(), output);
-            Assert.Equal(0, pause.GetProperty("powerOffs").GetInt32());
-            Assert.True(at["suspected"] < at["down"] && at["down"] > toleranceMs - 1000, output);
-        }
-
-        File.Delete(report);
     }
 }

@@ -10,8 +10,8 @@ list_parts() {
 }
 
 refuse_test() {
-  echo "cluster: test $1. Use: ./cluster test [quick|default|shipped|full [--part NAME]] [FILTER]," \
-    "or ./cluster test changed [--all] [COMMIT]" >&2
+  echo "cluster: test $1. Use: ./cluster test [quick|ci|default|shipped|full [--part NAME]] [FILTER]," \
+    "./cluster test ci --prepare, or ./cluster test changed [--all] [COMMIT]" >&2
   exit 2
 }
 
@@ -108,11 +108,11 @@ choose_changes() {
   runner_options+=(--changed "$list")
 }
 
-# run_tests [TIER [--part NAME] [FILTER]] | changed [--all] [COMMIT]
+# run_tests [TIER [--part NAME] [FILTER]] | ci --prepare | changed [--all] [COMMIT]
 run_tests() {
-  local tier=${1:-default} part='' passed='' limit=15 solution=Cluster.sln project programs=()
+  local tier=${1:-quick} part='' passed='' prepares='' limit=15 solution=Cluster.sln project programs=()
   local projects=(tests/*/*.Tests.csproj tests/*/*/*.Tests.csproj)
-  [[ $tier =~ ^(changed|quick|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
+  [[ $tier =~ ^(changed|quick|ci|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
   [ $# -eq 0 ] || shift
   if [ "$tier $*" = "full --parts" ]; then
     list_parts
@@ -125,9 +125,14 @@ run_tests() {
   elif [ "$tier ${1:-}" = "changed --all" ]; then
     limit=''
     shift
+  elif [ "$tier $*" = "ci --prepare" ]; then
+    prepares=true
+    shift
   fi
   [[ $# -le 1 && ${1:-} != -* ]] || refuse_test "$tier can't use '$*'"
 
+  # shellcheck source=tests/tools/sweep.sh
+  source tests/tools/sweep.sh
   mkdir -p artifacts/tests
   case $tier in
     changed)
@@ -135,11 +140,13 @@ run_tests() {
       choose_changes "${1:-HEAD}"
       set -- ;;
     quick)
-      limit=5 solution=tests/Quick.slnf
+      limit=8 solution=tests/Quick.slnf analyzers=${CLUSTER_ANALYZERS:-false}
       mapfile -t projects < <(grep -o 'tests/[^"]*\.Tests\.csproj' "$solution") ;;
-    default)
+    ci | default)
       # shellcheck disable=SC2034
       analyzers=true
+      limit=25
+      [ "$tier" = default ] || limit=20 runner_options+=(--without-quick)
       [ $# -gt 0 ] || runner_options+=(--check .ci/lint) ;;
     full)
       limit=${part:+45}
@@ -158,8 +165,15 @@ run_tests() {
   export DOTNET_EnableWriteXorExecute=0
   # With several suites at once, an idle thread that spins takes the CPU from one that has work.
   export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-  [ "$tier $#" != "default 0" ] || begin_release_build
-  phase "install and build" install_and_build "${tier/changed/default}" "$solution"
+  # The runner knows changed and ci as selections from the default tier.
+  local tests=$tier
+  [[ $tier != changed && $tier != ci ]] || tests=default
+  [[ $tier != ci && $tier != default || $# -gt 0 ]] || begin_release_build
+  phase "install and build" install_and_build "$tests" "$solution"
+  if [ -n "$prepares" ]; then
+    wait
+    return
+  fi
   [ "$tier" != full ] || phase images images_for "$part"
   [[ $tier != shipped && $tier != full ]] || phase packages use_packages
   [[ $tier != full || ${part:-${1:-arm64}} != *[Aa]rm64* ]] || phase arm64-packages use_arm64_packages
@@ -167,7 +181,7 @@ run_tests() {
     programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")
   done
   exec "${runner_wrapper[@]}" "tests/tools/Runner/bin/$configuration/net10.0/cluster-test" "${runner_options[@]}" \
-    --results "artifacts/tests/$tier${part:+-$part}.tsv" "${tier/changed/default}" "${1:-}" "${programs[@]}"
+    --results "artifacts/tests/$tier${part:+-$part}.tsv" "$tests" "${1:-}" "${programs[@]}"
 }
 
 # run_coverage [FILTER]

@@ -36,6 +36,7 @@ public sealed class RunnerTests
     [InlineData("default", nameof(Specimens.Belongs_to_the_full_tier), false)]
     [InlineData("default", nameof(Specimens.Belongs_to_the_shipped_tier), false)]
     [InlineData("default", nameof(Specimens.Is_a_sample), true)]
+    [InlineData("--without-quick default", nameof(Specimens.Is_a_sample), true)]
     [InlineData("shipped", nameof(Specimens.Is_a_sample), true)]
     [InlineData("shipped", nameof(Specimens.Skips), false)]
     [InlineData("full", nameof(Specimens.Belongs_to_the_full_tier), true)]
@@ -43,6 +44,39 @@ public sealed class RunnerTests
     [InlineData("--part packages full", nameof(Specimens.Is_a_sample), false)]
     public async Task A_test_runs_once_and_only_in_its_tiers_and_part(string run, string specimen, bool runs) =>
         Assert.Equal(runs ? (0, "1 passed, 0 failed", 1) : (2, "", 0), (await RunAsync(run, specimen)).Summary);
+
+    /// <summary>This program has no quick test, so another one provides it.</summary>
+    [Theory]
+    [InlineData("quick", 0)]
+    [InlineData("default", 0)]
+    [InlineData("--without-quick default", 2)]
+    public async Task CI_does_not_repeat_a_quick_test(string run, int code)
+    {
+        string program = RepositoryLayout.Program("tests/fencing-agents", "Cluster.Fencing.Tests");
+
+        ProcessResult result = await ProcessRunner.RunAsync(
+            RepositoryLayout.Program("tests/tools/Runner", "cluster-test"),
+            [.. run.Split(' '), "PoisonPill.Tests.FormatTests", program],
+            4 * Eventually.Deadline);
+
+        Assert.True(result.ExitCode == code, result.Output + result.Error);
+    }
+
+    /// <summary>Otherwise its tests would run neither in <c>quick</c> nor in <c>ci</c>.</summary>
+    [Fact]
+    public void A_project_that_the_quick_tier_does_not_build_has_a_later_tier()
+    {
+        string root = RepositoryLayout.Root, quick = File.ReadAllText($"{root}/tests/Quick.slnf");
+        string[] others =
+        [
+            .. Directory.GetFiles($"{root}/tests", "*.Tests.csproj", SearchOption.AllDirectories)
+                .Where(project => !quick.Contains(Path.GetRelativePath(root, project), StringComparison.Ordinal)),
+        ];
+
+        Assert.NotEmpty(others);
+        Assert.All(others, project => Assert.Contains(
+            "[assembly: Tier(Tier.Default)]", File.ReadAllLines($"{Path.GetDirectoryName(project)}/AssemblyInfo.cs")));
+    }
 
     [Fact]
     public async Task What_a_passed_test_has_logged_is_kept()

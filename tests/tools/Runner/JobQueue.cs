@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Cluster.Tests.Runner;
 
 /// <summary>Starts each job, in the given order, as soon as the running ones leave room for it.</summary>
@@ -7,24 +9,41 @@ internal static class JobQueue
     private const int MaxShared = 3;
     private const int MaxCpuBound = 2;
 
+    /// <summary>No job joins so many runnable threads. Fewer would leave cores idle whenever a test waits.</summary>
+    private static readonly double s_maxLoad = 1.75 * Environment.ProcessorCount;
+
+    /// <summary>For so long a suite may still be looking for its tests, on one thread.</summary>
+    private static readonly TimeSpan s_startUp = TimeSpan.FromSeconds(6);
+
     public static async Task RunAsync(IEnumerable<Job> jobs, Func<Job, Task> run)
     {
         List<Job> waiting = [.. jobs];
-        Dictionary<Task, Demand> running = [];
+        Dictionary<Task, (Demand Demand, long Started)> running = [];
+        OwnLoad? load = null;
         while (waiting.Count + running.Count > 0)
         {
-            if (waiting.FindIndex(job => Fits(job.Demand, [.. running.Values])) is >= 0 and var next)
+            List<Job> fitting = waiting.FindAll(job => Fits(job.Demand, [.. running.Values.Select(each => each.Demand)]));
+            if (fitting.Find(job => running.Count == 0 || LoadFor(job.Demand) < s_maxLoad) is { } next)
             {
-                Job job = waiting[next];
-                waiting.RemoveAt(next);
-                running.Add(Task.Run(() => run(job)), job.Demand);
+                waiting.Remove(next);
+                running.Add(Task.Run(() => run(next)), (next.Demand, Stopwatch.GetTimestamp()));
+                load = null;
+                continue;
             }
-            else
-            {
-                Task ended = await Task.WhenAny(running.Keys);
-                running.Remove(ended);
-                await ended;
-            }
+
+            Task<OwnLoad>[] measuring = fitting.Count > 0 ? [OwnLoad.MeasureAsync()] : [];
+            Task ended = await Task.WhenAny([.. running.Keys, .. measuring]);
+            await ended;
+            load = running.Remove(ended) ? null : await measuring[0];
+        }
+
+        // CPU-bound jobs give way, so they keep only each other waiting. Null if the load has to be measured again.
+        double? LoadFor(Demand demand)
+        {
+            bool countsAll = demand == Demand.CpuBound;
+            int starting = running.Values.Count(
+                job => (countsAll || job.Demand != Demand.CpuBound) && Stopwatch.GetElapsedTime(job.Started) < s_startUp);
+            return (countsAll ? load?.All : load?.AtOwnPriority) + (starting * (Environment.ProcessorCount - 1));
         }
     }
 

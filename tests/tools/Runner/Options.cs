@@ -9,6 +9,7 @@ internal sealed record Options
         usage: cluster-test [OPTIONS] quick|default|shipped|full FILTER PROGRAM... [-- XUNIT_OPTIONS]
           FILTER                a part of Namespace.Class.Method; empty for every test
           --part NAME           run only this part of the full tier
+          --without-quick       leave out the tests of the quick tier
           --passed FOLDER       record there each part that passes whole; without --part, skip the recorded ones
           --changed FILE        run the suites of the paths in FILE, and others that they can affect while --limit allows
           --check PROGRAM       also run this program, as one test
@@ -26,6 +27,8 @@ internal sealed record Options
     public string[] XunitOptions { get; init; } = [];
 
     public string? Part { get; init; }
+
+    public bool WithoutQuick { get; init; }
 
     public string? PassedFolder { get; init; }
 
@@ -45,6 +48,7 @@ internal sealed record Options
     private Options? With(string[] arguments) => arguments switch
     {
         ["--part", string part, .. string[] rest] when Tables.Parts.Contains(part) => (this with { Part = part }).With(rest),
+        ["--without-quick", .. string[] rest] => (this with { WithoutQuick = true }).With(rest),
         ["--passed", string folder, .. string[] rest] => (this with { PassedFolder = folder }).With(rest),
         ["--changed", string file, .. string[] rest] => (this with { ChangesFile = file }).With(rest),
         ["--check", string check, .. string[] rest] => (this with { Checks = [.. Checks, check] }).With(rest),

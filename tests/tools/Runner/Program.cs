@@ -22,7 +22,7 @@ try
     // The parts of the full tier run one after the other, so that benchmarks and guests have the machine to themselves.
     queues =
     [
-        .. all.Where(test => test.RunsIn(options.Tier))
+        .. all.Where(test => test.RunsIn(options.Tier) && !(options.WithoutQuick && test.RunsIn(Tier.Quick)))
             .Where(test => test.FullName.Contains(options.Filter, StringComparison.OrdinalIgnoreCase))
             .GroupBy(test => options.Tier == Tier.Full ? Tables.PartOf(test.Class) : "tests")
             .Where(part => options.Part is null || part.Key == options.Part)
@@ -39,7 +39,8 @@ catch (InvalidOperationException error)
 
 if (queues.Count == 0)
 {
-    string scope = options.Part is null ? $"{options.Tier.ToString().ToLowerInvariant()} tier" : $"part {options.Part}";
+    string tier = options.WithoutQuick ? "ci" : options.Tier.ToString().ToLowerInvariant();
+    string scope = options.Part is null ? $"{tier} tier" : $"part {options.Part}";
     await Console.Error.WriteLineAsync(
         $"cluster: no test of the {scope} has '{options.Filter}' in its name. Give a part of Namespace.Class.Method"
         + (options is { Tier: Tier.Full, Part: null } ? "." : ", or try the full tier."));
