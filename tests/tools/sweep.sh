@@ -33,7 +33,7 @@ lives() {
 # marked [SIGNALS]: those that live, and ignore none of the signals in that mask.
 marked() {
   local process
-  for process in $(grep -lsE "^Max resident set +$((mark * 1024)) " /proc/[0-9]*/limits | cut -d/ -f3); do
+  grep -lsE "^Max resident set +$((mark * 1024)) " /proc/[0-9]*/limits | while IFS=/ read -r _ _ process _; do
     if lives "$process" && ! (($(field "$process" $ignored_signals || echo 0) & ${1:-0})); then echo "$process"; fi
   done
 }

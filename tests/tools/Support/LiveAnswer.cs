@@ -3,8 +3,8 @@ using System.Net;
 namespace Cluster.Tests.Support;
 
 /// <summary>
-/// Asks a daemon on a busy machine. It answers with 503 <c>not-live</c> when its main loop takes two seconds for a read, as that of a
-/// development build does while it compiles its code beside many other processes.
+/// Asks a daemon on a busy machine. It answers with 503 <c>not-live</c> when its main loop takes two seconds for a read, as that
+/// of a development build does while it compiles its code beside many other processes.
 /// </summary>
 public static class LiveAnswer
 {
