@@ -23,9 +23,14 @@ internal sealed class CutWatch(
     // Four rounds of probes, which begin when both ends have reported, and a commit.
     private static readonly TimeSpan s_witnessing = TimeSpan.FromSeconds(6);
 
+    // How long a link may still be reported after it has returned.
+    private static readonly TimeSpan s_stale = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
     private SortedDictionary<(uint One, uint Other, bool IsKernel), Age> _ages = [];
+    private List<(string Group, MemberId From, MemberId To)> _complaints = [];
+    private MonotonicTime _staleUntil = MonotonicTime.DistantPast;
     private MonotonicTime _lookedAt = MonotonicTime.DistantPast;
     private LogIndex _countedAt;
     private PenaltyTurn? _turn;
@@ -49,6 +54,11 @@ internal sealed class CutWatch(
         }
 
         bool isCurrent = host.IsCurrent(now);
+        if (_countedAt != state.AppliedIndex && _complaints.Exists(IsWithdrawn))
+        {
+            _staleUntil = now + s_stale;
+        }
+
         Count(isCurrent ? now - _lookedAt : TimeSpan.Zero, isCurrent && grantor.IsGranting(now));
         _lookedAt = now;
         if (isCurrent)
@@ -89,6 +99,7 @@ internal sealed class CutWatch(
 
         _countedAt = state.AppliedIndex;
         SortedDictionary<(uint One, uint Other, bool IsKernel), Age> ages = [];
+        _complaints = [];
         _isCounting = false;
 
         // The sides are chosen from the links of all groups, so all wait.
@@ -97,6 +108,8 @@ internal sealed class CutWatch(
         {
             foreach ((GroupMemberRecord from, GroupMemberRecord to) in CutSides.Complaints(group))
             {
+                _complaints.Add((group.Name, from.Member.Id, to.Member.Id));
+
                 // A node in maintenance may be silent for longer than the tolerance.
                 NodeRecord?[] ends = [state.FindNode(from.Member.Node), state.FindNode(to.Member.Node)];
                 if (!Array.Exists(ends, node => node is { IsSuspect: true, IsMaintained: true }))
@@ -114,8 +127,31 @@ internal sealed class CutWatch(
         _ages = ages;
     }
 
-    private bool IsDue(CutLink link) =>
-        IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer))) && !AwaitsWitness(link);
+    private bool IsWithdrawn((string Group, MemberId From, MemberId To) complaint) =>
+        state.FindGroup(complaint.Group)?.MemberMap is { } members
+        && members.ContainsKey(complaint.To)
+        && members.GetValueOrDefault(complaint.From)?.Health is { IsHung: false } health
+        && !health.Unreachable.Contains(complaint.To.Value);
+
+    private bool IsDue(CutLink link)
+    {
+        Age age = _ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer));
+        return IsOver(age) && !AwaitsStaleReports(age) && !AwaitsWitness(link);
+    }
+
+    /// <summary>
+    /// The reports of a cut that has ended go one by one, and the last ones look like a smaller cut with another losing side (L3).
+    /// The wait is bounded, so that a link that keeps failing does not protect a lasting cut.
+    /// </summary>
+    private bool AwaitsStaleReports(Age age)
+    {
+        if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.BelieveRestOfCut))
+        {
+            return false;
+        }
+
+        return _lookedAt < _staleUntil && !IsOver(new Age(age.Reported - s_stale, age.Heard - s_stale));
+    }
 
     /// <summary>Without a third member, only a <see cref="CutWitness"/> can tell which end is broken.</summary>
     private bool AwaitsWitness(CutLink link) =>

@@ -79,6 +79,9 @@ public enum ToleranceMutations : long
     /// <summary>Let the losing side join again while its cut lasts (breaks L6).</summary>
     RejoinAcrossCut = 1L << 54,
 
+    /// <summary>Resolve what is still reported of a cut that is ending (breaks L3).</summary>
+    BelieveRestOfCut = 1L << 55,
+
     /// <summary>Switch a node on again however often it fails.</summary>
     RebootWithoutLimit = 1L << 40,
 

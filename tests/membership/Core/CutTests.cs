@@ -67,6 +67,40 @@ public sealed class CutTests
         Assert.Equal(members, cuts.NodesIn("a").Length);
     }
 
+    [Theory]
+    [InlineData(ToleranceMutations.None, true)]
+    [InlineData(ToleranceMutations.BelieveRestOfCut, false)]
+    public void The_last_reports_of_a_cut_that_has_ended_cost_no_healthy_member_its_place(ToleranceMutations mutant, bool stays)
+    {
+        CutDriver cuts = new(mutant);
+        cuts.Join("a", 2, 3, 4, 5);
+        cuts.Cut([2], [3, 4, 5]);
+        cuts.Run(5.5);
+
+        cuts.Report([2], [5]);
+        cuts.Run(2.5);
+        cuts.Report([2, 3, 4, 5], []);
+        cuts.Run(10);
+
+        Assert.Equal(stays ? [2U, 3U, 4U, 5U] : [2U, 3U, 4U], cuts.NodesIn("a"));
+    }
+
+    [Fact]
+    public void Reports_that_come_and_go_delay_the_resolution_of_a_lasting_cut_by_three_seconds_at_most()
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 2, 3, 4, 5);
+        cuts.Cut([2], [3]);
+
+        for (int round = 0; round < 19; round++)
+        {
+            cuts.Report([4], round % 2 == 0 ? [5] : []);
+            cuts.Run(0.5);
+        }
+
+        Assert.Equal([2U, 4U, 5U], cuts.NodesIn("a"));
+    }
+
     // Two members also wait for a witness.
     [Theory]
     [InlineData(new uint[] { 2, 3, 4 }, 3)]
