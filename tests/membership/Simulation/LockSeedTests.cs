@@ -12,7 +12,8 @@ public sealed class LockSeedTests
     [Fact]
     public void The_first_seeds_are_clean_and_their_users_contend_through_changes_of_master()
     {
-        LockSpaceChecker[] spaces = [.. Enumerable.Range(1, 18).SelectMany(RunClean)];
+        World[] worlds = [.. Enumerable.Range(1, 18).Select(RunClean)];
+        LockSpaceChecker[] spaces = [.. worlds.SelectMany(world => world.Checks.LockSpaces)];
         LockMember[] members = [.. spaces.SelectMany(space => space.Members)];
 
         Assert.All(spaces, space => Assert.True(space.IsFinishing && space.Grants >= LockWorkload.Resources.Length));
@@ -22,6 +23,7 @@ public sealed class LockSeedTests
         Assert.InRange(members.Sum(member => member.Core.Counters.TreesTaken), 5, int.MaxValue);
         Assert.InRange(members.Sum(member => member.Workload.UnrecordedGrants), 20, int.MaxValue);
         Assert.InRange(members.Sum(member => member.Workload.Adoptions), 20, int.MaxValue);
+        Assert.InRange(worlds.Sum(world => world.Network.Slow.LateMessages), 100, int.MaxValue);
     }
 
     [Tier(Tier.Full)]
@@ -42,12 +44,12 @@ public sealed class LockSeedTests
         Assert.Contains($"seed {SeedRun.FirstWithLocks + 1}: hash", output.ToString(), StringComparison.Ordinal);
     }
 
-    private static IReadOnlyList<LockSpaceChecker> RunClean(int number)
+    private static World RunClean(int number)
     {
         SeedPlan plan = new(SeedRun.WithLocks((ulong)number));
         World world = new(plan, Mutant.None, lines: 0) { Absent = plan.Absent };
         SeedResult result = MembershipSeedRun.Run(world);
         Assert.True(result.IsClean, $"seed {result.Seed} broke {result.Rule}: {result.What}");
-        return world.Checks.LockSpaces;
+        return world;
     }
 }

@@ -154,6 +154,21 @@ public sealed class OracleTests
     }
 
     [Fact]
+    public void A_slow_link_excuses_no_lost_request_no_lock_without_a_holder_and_no_loss_of_power()
+    {
+        MachineObservation slow = s_busy with { Fault = FaultKind.SlowLockLink };
+
+        AssertBreach(Breach.NoAnswer, slow with { UnansweredLock = "a" }, s_idle, s_idle);
+        AssertBreach(Breach.LocksNotFreed, slow, s_idle with { OwnerlessLock = "a" }, s_idle);
+        AssertBreach(Breach.WrongPowerOff, slow with { WasPoweredOff = true }, s_idle, s_idle);
+        AssertExcused(
+            Excuse.InMaintenance,
+            slow with { OwnerlessLock = "a", SaysHealthy = false, ShowsWayOut = true },
+            s_idle,
+            s_hung with { IsInMaintenance = true });
+    }
+
+    [Fact]
     public void Nothing_excuses_a_second_copy_or_a_bad_answer() => Assert.Equal(
         [Breach.ServiceTwice, Breach.FalseAnswer, Breach.NoAnswer],
         Oracle.Judge(new Observation([s_hung]) { IsShutDown = true, ServiceRanTwice = true, FalseAnswer = "a", Unanswered = "b" })

@@ -47,6 +47,11 @@ internal static class MembershipSeedRun
                 new MishapStory(world).Start();
             }
 
+            if (plan.AddsSlowLinks)
+            {
+                new FaultSchedule(world, "slow links").Start([new SlowLink(ofLocks: false), new SlowLink(ofLocks: true)]);
+            }
+
             world.Fleet.Start();
             new Chatter(world).Start();
             new StateReader(world).Start();

@@ -9,7 +9,7 @@ namespace Cluster.Simulation.Faults;
 /// Which faults a seed has, and when they strike. Each seed draws its own subset and its own rates ("swarm testing": Groce et al., ISSTA 2012), so that
 /// some seeds are rough and others leave room for long stories.
 /// </summary>
-internal sealed class FaultSchedule(Site world)
+internal sealed class FaultSchedule(Site world, string stream = "faults")
 {
     /// <summary>Faults of links, hosts and disks.</summary>
     public static readonly IReadOnlyList<Fault> Common =
@@ -103,6 +103,8 @@ internal sealed class FaultSchedule(Site world)
     public static IReadOnlyList<Fault> Of(SeedPlan plan) => plan.Class switch
     {
         SeedClass.Disturbances => [],
+        _ when plan.HasOnlySlowLockLinks =>
+            [new SlowLink(ofLocks: true), new HolderCrash(), plan.HasSessions ? new ServerRestart() : new HolderLeave()],
         SeedClass.Restarts => plan.HasKernels ? [new OneRestart(), new ControllerRestart()] : [new OneRestart()],
         _ when plan.HasKernels => [.. OfClass(plan), new DaemonRestart(), new ControllerRestart()],
         _ when plan.Resumes => [.. OfClass(plan), new DaemonRestart()],
@@ -139,7 +141,7 @@ internal sealed class FaultSchedule(Site world)
         new CoreStall(),
     ];
 
-    private readonly RandomStream _random = world.Stream("faults");
+    private readonly RandomStream _random = world.Stream(stream);
 
     /// <summary>Draws some of several candidates, or takes the only one, and has them strike until the faults end.</summary>
     public void Start(IReadOnlyList<Fault> candidates)

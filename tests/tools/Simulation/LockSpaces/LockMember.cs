@@ -20,12 +20,16 @@ internal sealed class LockMember
 {
     private static readonly TimeSpan s_reportInterval = TimeSpan.FromSeconds(1);
 
+    // About as long as a message takes, so that other inputs come between two slices.
+    private static readonly long s_sliceGap = SimTime.Ms(0.2);
+
     private readonly World _world;
     private readonly LockSpaceChecker _space;
     private readonly UserLocks _users;
     private readonly SortedSet<MemberId> _disconnected = [];
     private MonotonicTime _leaseGiven = MonotonicTime.DistantPast;
     private MonotonicTime _reportAt;
+    private bool _isSliceQueued;
 
     public LockMember(World world, ToyLockHolder process)
     {
@@ -33,9 +37,9 @@ internal sealed class LockMember
         _space = world.Checks.LockSpaces.First(space => space.Group == process.Group);
         _reportAt = process.Machine.Clock.Now + s_reportInterval;
         Process = process;
-        Core = new LockSpaceCore(OptionsOf(world, process));
+        Core = new LockSpaceCore(LockThresholds.OptionsOf(world, process));
         _users = new UserLocks(Core, new HostCounters([])) { KeepsOrphans = process.Group != world.Plan.Groups[0] };
-        Workload = new LockWorkload(this, _users, _space, world.Stream($"users of {process.Endpoint}"));
+        Workload = new LockWorkload(world, this, _users, _space, world.Stream($"users of {process.Endpoint}"));
         _space.Joined(this);
         Server = world.Plan.HasSessionsIn(process.Group) ? new LockServer(world, this, _users, Machine.LockNode!) : null;
         Server?.Start();
@@ -54,6 +58,9 @@ internal sealed class LockMember
 
     /// <summary>The locks that it mastered when it ended.</summary>
     public IReadOnlyList<LockId> MasteredAtEnd { get; private set; } = [];
+
+    /// <summary>The walks that it has interrupted and continued in a later step.</summary>
+    public int Slices { get; private set; }
 
     private Machine Machine => Process.Machine;
 
@@ -150,25 +157,18 @@ internal sealed class LockMember
         input(now);
         Server?.StoreTestimonies();
         CarryOut();
+        if (Core.HasBacklog && !_isSliceQueued)
+        {
+            _isSliceQueued = true;
+            _world.After(s_sliceGap, () => Input(RunSlice));
+        }
     }
 
-    // The product's timeouts, except that resources idle out and trees move within the seconds that a world lasts.
-    private static LockSpaceOptions OptionsOf(World world, ToyLockHolder process)
+    private void RunSlice(MonotonicTime now)
     {
-        RandomStream ofAll = world.Stream($"lock space {process.Group}");
-        MovingOptions eager = new() { Period = TimeSpan.FromMilliseconds(300), PeriodsAhead = 1, LeastRate = 1 };
-        return new LockSpaceOptions
-        {
-            Self = process.Id,
-            Policy = process.Group == world.Plan.Groups[0] ? MasteringPolicy.Directory
-                : world.Plan.HasSessions ? MasteringPolicy.DirectoryIfAllCan
-                : ofAll.Pick([MasteringPolicy.DirectoryIfAllCan, MasteringPolicy.LowestSlot]),
-            IdleResource = TimeSpan.FromMilliseconds(ofAll.Pick([100, 10_000])),
-            Moving = ofAll.Pick([eager, MovingOptions.Off]),
-            BatchSize = ofAll.Pick([2, 256]),
-            LocksAtHand = ofAll.Pick([0, 16]),
-            Mutations = world.Mutant.Locks,
-        };
+        _isSliceQueued = false;
+        Slices++;
+        Core.Tick(now);
     }
 
     private static GroupMember[] MembersOf(IEnumerable<GroupMemberInfo> members) =>
@@ -216,7 +216,7 @@ internal sealed class LockMember
     {
         MemberId to = outgoing.To;
         _space.Sending(this, to, outgoing.Message);
-        if (_space.Find(to) is not { Process.Alive: true } peer || !_world.LockLinks.Carries(Machine, peer.Machine))
+        if (_space.Find(to) is not { Process.Alive: true } peer || !_world.LockLinks.IsConnected(Machine, peer.Machine))
         {
             _disconnected.Add(to);
             return;
@@ -229,9 +229,9 @@ internal sealed class LockMember
 
         byte[] bytes = LockMessageCodec.Encode(outgoing.Message);
         _world.Trace.Mix(bytes);
-        _world.Network.Carry(
-            Machine.Number,
-            peer.Machine.Number,
+        _world.LockLinks.Carry(
+            Machine,
+            peer.Machine,
             () => peer.Input(now => peer.Core.Receive(Core.Self, LockMessageCodec.Decode(bytes), now)));
     }
 

@@ -41,6 +41,9 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
     /// <summary>Locks of surviving members whose master departed.</summary>
     public int RemasteredLocks { get; private set; }
 
+    /// <summary>The messages by which a master gave an unused resource back to another member's directory.</summary>
+    public int Expiries { get; private set; }
+
     public void Joined(LockMember member) => _members.Add(member.Core.Self, member);
 
     public LockMember? Find(MemberId id) => _members.GetValueOrDefault(id);
@@ -72,10 +75,15 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
     public void Sending(LockMember member, MemberId to, LockMessage message)
     {
         // A retransmission needs no lease.
-        if (message.Body is LockMessageBody.Completed { Status: LockStatus.Granted }
-            && message.Sequence > _lastSent.GetValueOrDefault((member.Core.Self, to)))
+        if (message.Sequence <= _lastSent.GetValueOrDefault((member.Core.Self, to)))
         {
-            _lastSent[(member.Core.Self, to)] = message.Sequence;
+            return;
+        }
+
+        _lastSent[(member.Core.Self, to)] = message.Sequence;
+        Expiries += message.Body is LockMessageBody.Forget ? 1 : 0;
+        if (message.Body is LockMessageBody.Completed { Status: LockStatus.Granted })
+        {
             RequireLease(member);
         }
     }

@@ -10,7 +10,7 @@ namespace Cluster.Simulation.LockSpaces;
 /// The users of one member. They lock, convert, cancel, unlock, leave orphans and adopt them, on a few resources that all members
 /// share. Once the cluster has recovered, they wait for what they have requested, and then lock each resource once in EX.
 /// </summary>
-internal sealed class LockWorkload(LockMember member, UserLocks users, LockSpaceChecker space, RandomStream random)
+internal sealed class LockWorkload(World world, LockMember member, UserLocks users, LockSpaceChecker space, RandomStream random)
 {
     public static readonly ResourceName[] Resources = [.. "abcd".Select(letter => ResourceName.Create($"{letter}"))];
 
@@ -40,6 +40,10 @@ internal sealed class LockWorkload(LockMember member, UserLocks users, LockSpace
         else if (turn < _locks.Count)
         {
             Use(_locks[turn]);
+        }
+        else if (turn < MaxLocks && StrainingRequests.Draw(world, member.Process.Machine, random) is var (resource, mode))
+        {
+            Request(resource, mode, LockFlags.None);
         }
         else if (turn < MaxLocks)
         {

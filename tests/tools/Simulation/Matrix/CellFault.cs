@@ -12,6 +12,11 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
 {
     private static readonly long s_forEver = SimTime.Seconds(100_000);
 
+    private readonly RandomStream _random = world.Stream("sender of the slow link");
+
+    // Within the tolerance, beyond it, and the longest.
+    private readonly int _slowSeconds = world.Stream("span of the slow link").Pick([4, 20, 60]);
+
     // Null for a fault that neither a boot nor a new process ends.
     private Func<bool>? _hasEffect;
     private long _endsAt;
@@ -31,6 +36,7 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
         FaultKind.None => 0,
         FaultKind.DaemonDeath or FaultKind.LockdDeath or FaultKind.SupervisorDeath => 1,
         FaultKind.Pause or FaultKind.Blackout => 4,
+        FaultKind.SlowLockLink => _slowSeconds,
         _ => 20,
     });
 
@@ -63,6 +69,10 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
                 break;
             case FaultKind.BlockedLockPort:
                 Array.ForEach(others, other => world.LockLinks.Cut(other, target, Span));
+                break;
+            case FaultKind.SlowLockLink:
+                Machine[] senders = Array.FindAll(others, each => each.LockNode?.Server is not null);
+                world.LockLinks.Hold(_random.Pick(senders.Length > 0 ? senders : others), target, Span);
                 break;
             case FaultKind.DeadBmc:
                 target.Bmcs[0].Fault = BmcFault.Unreachable;

@@ -29,6 +29,9 @@ internal sealed class Links(Timeline time, int hosts)
     /// <summary>Added to every message, in milliseconds.</summary>
     public double ExtraMs { get; set; }
 
+    /// <summary>Holds all traffic of a link, that of the lock managers too.</summary>
+    public SlowLinks Slow { get; } = new(time, "all messages");
+
     public void Cut(uint from, uint to) => _cuts[from, to]++;
 
     public void Mend(uint from, uint to) => _cuts[from, to]--;
@@ -95,7 +98,7 @@ internal sealed class Links(Timeline time, int hosts)
         {
             if (!IsCut(from, to))
             {
-                arrive();
+                Slow.Deliver(from, to, arrive);
             }
         });
     }

@@ -147,7 +147,10 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
         }
         else if (turn < MaxLocks && _session is not null)
         {
-            Request(Checker.DrawName(random), random.Pick(s_modes), DrawFlags());
+            (string name, LockMode mode) = StrainingRequests.Draw(world, machine, random) is var (resource, weak)
+                ? (resource.Text, weak)
+                : (Checker.DrawName(random), random.Pick(s_modes));
+            Request(name, mode, DrawFlags());
         }
     }
 

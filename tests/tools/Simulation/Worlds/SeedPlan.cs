@@ -25,6 +25,7 @@ internal sealed partial class SeedPlan
         // Chosen by the seed's number, so that all other worlds keep their random draws.
         Class = (seed % 96) switch
         {
+            _ when HasOnlySlowLockLinks => SeedClass.MemberSwarm,
             _ when HasSessions => seed % 2 == 1 ? SeedClass.Disturbances : SeedClass.MemberSwarm,
             20 or 68 => SeedClass.MemberFaults,
             44 => SeedClass.LogStalls,
@@ -68,6 +69,7 @@ internal sealed partial class SeedPlan
         Watchdog = WatchdogPlan.Draw(seed, Class, FencingLevels, NodeCount == 2 || HasSessions ? false : guarded);
         Mishap = MishapPlan.Draw(seed, Class, isEligible: Watchdog is null && !ReplacesDisks);
         FaultsEnd = Mishap == Mishap.None ? FaultsEnd : SimTime.Seconds(18);
+        FaultsEnd = OutlastsSlowestLink ? SimTime.Seconds(75) : FaultsEnd;
 
         // Every member reports every path: with hundreds of members that is a cost of its own, which these worlds are not about (see the known gaps).
         Devices = new FencingPlan(seed, FencingLevels, mayReplicate: Watchdog is null && Class != SeedClass.Many, Class, Mishap);

@@ -6,7 +6,7 @@ public enum Breach
     /// <summary>A sound node can't take a lock that nobody holds.</summary>
     LocksBlocked,
 
-    /// <summary>The locks of a failed node were not given to others.</summary>
+    /// <summary>The locks of a failed node, or a lock that was released, were not given to others.</summary>
     LocksNotFreed,
 
     /// <summary>The service runs nowhere.</summary>
@@ -21,7 +21,7 @@ public enum Breach
     /// <summary>A command's answer was not true.</summary>
     FalseAnswer,
 
-    /// <summary>A command did not end.</summary>
+    /// <summary>A command did not end, or a request for a lock got no answer.</summary>
     NoAnswer,
 
     /// <summary>The status is healthy although something does not work.</summary>

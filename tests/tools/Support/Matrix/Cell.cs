@@ -56,7 +56,7 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
     private bool HasFault => Fault switch
     {
         FaultKind.None => StrikesWorked && Phase == Phase.Start && !IsPermanent,
-        FaultKind.Pause => !IsPermanent,
+        FaultKind.Pause or FaultKind.SlowLockLink => !IsPermanent,
         FaultKind.Blackout => IsPermanent || StrikesWorked,
 
         // These two show only when the work needs what they have broken, so the earliest covers the later ones.
@@ -74,11 +74,13 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
         (Work.RemoveNode or Work.ReplaceNode, >= Phase.Middle) or (Work.SilentMaintenance, >= Phase.Middle) =>
             Fault is FaultKind.PowerLoss or FaultKind.Blackout,
         (Work.Drain or Work.DrainedMaintenance, >= Phase.Middle) => !NeedsWorkload,
-        (Work.LockdStop, Phase.End) => Fault is not (FaultKind.LockdDeath or FaultKind.LockdHang or FaultKind.BlockedLockPort),
+        (Work.LockdStop, Phase.End) =>
+            Fault is not (FaultKind.LockdDeath or FaultKind.LockdHang or FaultKind.BlockedLockPort or FaultKind.SlowLockLink),
         _ => true,
     };
 
     private bool OutlastsBoot => Fault is FaultKind.None or FaultKind.Blackout or (>= FaultKind.Cut and <= FaultKind.HungDisk)
+            or FaultKind.SlowLockLink
         || (IsPermanent
             && Fault is FaultKind.PowerLoss or FaultKind.DaemonDeath or FaultKind.LockdDeath or FaultKind.SupervisorDeath);
 

@@ -53,4 +53,7 @@ public enum FaultKind
 
     /// <summary>A client that holds a lock is paused.</summary>
     ClientPause,
+
+    /// <summary>The lock traffic from one other machine is held back for up to a minute, and then all of it arrives.</summary>
+    SlowLockLink,
 }

@@ -69,7 +69,13 @@ public sealed record MachineObservation(string Name)
     /// <summary>The lock that its client held before the work is neither in that client's use, nor to be had by others.</summary>
     public bool IsOwnLockStuck { get; init; }
 
-    /// <summary>That client still runs, and its <c>lockd</c> has died and can't start again.</summary>
+    /// <summary>A name for which a client on it waits far longer than any holds it, while later requests are granted.</summary>
+    public string? UnansweredLock { get; init; }
+
+    /// <summary>A name for which a client on it waits as long, and which no other client gets either.</summary>
+    public string? OwnerlessLock { get; init; }
+
+    /// <summary>The client of its own lock still runs, and its <c>lockd</c> has died and can't start again.</summary>
     public bool HasOutlivedLockd { get; init; }
 
     /// <summary>The service runs on it, and the machine does not hang.</summary>

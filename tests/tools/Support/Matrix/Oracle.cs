@@ -40,6 +40,10 @@ public static class Oracle
             .FirstOrDefault(excuse => excuse is not null);
         Excuse? wait = all.Where(each => each.HadService || !IsUnproven(each)).Select(Wait)
             .FirstOrDefault(excuse => excuse is not null);
+
+        // Any machine may hold or master a name that all use.
+        Excuse? shared = all.Select(each => Wait(each) ?? (each.HasOutlivedLockd ? Excuse.NoLockd : null))
+            .FirstOrDefault(excuse => excuse is not null);
         bool hasBrokenEndWon = all.Any(each => each is { Fault: FaultKind.BlockedLockPort, FaultLasts: true, TakesLocks: true });
         Excuse? tie = !hasBrokenEndWon ? null
             : all.Count(each => !each.IsAbsent) == 2 ? Excuse.TwoNodeRace
@@ -52,6 +56,10 @@ public static class Oracle
         foreach (MachineObservation machine in workers.Where(each => !each.IsLockdStopped))
         {
             Note(!machine.TakesLocks, Breach.LocksBlocked, $"{machine.Name} can't take unused names", outage ?? halt ?? tie);
+            Note(machine.UnansweredLock is not null, Breach.NoAnswer,
+                $"the request of {machine.Name} for {machine.UnansweredLock} has no answer", outage ?? shared ?? tie);
+            Note(machine.OwnerlessLock is not null, Breach.LocksNotFreed,
+                $"the lock {machine.OwnerlessLock} has outlived its holder, and {machine.Name} waits", outage ?? shared ?? tie);
         }
 
         foreach (MachineObservation machine in all.Where(each => each.IsOwnLockStuck))
@@ -96,7 +104,8 @@ public static class Oracle
     }
 
     private static bool MayLosePower(MachineObservation machine) => machine.IsFenceRequested
-        || machine.Fault is not (FaultKind.None or FaultKind.Pause or FaultKind.DeadBmc or FaultKind.ClientPause);
+        || machine.Fault is not
+            (FaultKind.None or FaultKind.Pause or FaultKind.DeadBmc or FaultKind.ClientPause or FaultKind.SlowLockLink);
 
     private static bool LostRace(Observation seen, MachineObservation loser) =>
         (seen.IsTwoNode || loser.WasPoweredOffAsOneOfTwo) && seen.Machines.Concat(seen.Removed).Any(winner =>

@@ -41,6 +41,9 @@ internal sealed class MemberFault : PartialFault
             case Kind.NoRecovery:
                 member.BecomeDeaf();
                 break;
+            case Kind.CutPair when world.Plan.HasLocks && random.Chance(0.5):
+                world.LockLinks.Hold(machine, random.Pick(others), span);
+                break;
             case Kind.CutPair or Kind.CutFromAll:
                 foreach (Machine other in kind == Kind.CutPair ? [random.Pick(others)] : others)
                 {
