@@ -30,6 +30,19 @@ public class TortureRuleTests
         Assert.Equal(isFalse, Read(lines).FalseAnswer is not null);
 
     [Theory]
+    [InlineData("n2 use a x 1,n1 waits a 7,n1 waits a 7", null, "a")]
+    [InlineData("n1 waits a 7,n2 use a x 1,n1 waits a 7", "a", null)]
+    [InlineData("n1 waits a 7,n1 use a x 1,n1 waits a 8", null, "a")]
+    [InlineData("n1 waits a 7,n1 use a x 1,n2 waits a 8", null, null)]
+    public void A_long_wait_is_a_lost_request_if_others_get_the_lock(string lines, string? unanswered, string? ownerless)
+    {
+        Journal journal = Read(lines);
+
+        Assert.Equal(unanswered, journal.Awaited("n1", after: 2, isOvertaken: true));
+        Assert.Equal(ownerless, journal.Awaited("n1", after: 2, isOvertaken: false));
+    }
+
+    [Theory]
     [InlineData("n1 fenced", true)]
     [InlineData("n1 fenced,n2 announced", true)]
     [InlineData("n2 announced", false)]

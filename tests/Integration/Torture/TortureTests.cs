@@ -24,6 +24,11 @@ public class TortureTests
 
     [Fact]
     [Tier(Tier.Full)]
+    public Task A_slow_lock_link_costs_no_lock_and_no_answer_while_resources_move() =>
+        PassAsync(4, "--cell three/none,reboot/slow-lock-link");
+
+    [Fact]
+    [Tier(Tier.Full)]
     public Task A_sample_of_cells_and_overlapping_pairs_passes() => PassAsync(30, "--jobs 3");
 
     private static async Task PassAsync(int rounds, string options)

@@ -45,8 +45,8 @@ internal sealed class Faults(Room room) : IAsyncDisposable
     }
 
     /// <summary>A pause is well within the tolerance of 6 s, and a hang beyond it. Other faults may be either.</summary>
-    public int DurationMs(FaultKind kind) =>
-        kind == FaultKind.Pause || (kind != FaultKind.Hang && room.Plan.Draw($"{kind} is brief", 0, 2) == 0)
+    public int DurationMs(FaultKind kind) => kind == FaultKind.SlowLockLink ? SlowLink.DurationMs(room.Plan)
+        : kind == FaultKind.Pause || (kind != FaultKind.Hang && room.Plan.Draw($"{kind} is brief", 0, 2) == 0)
             ? room.Plan.Draw($"{kind} lasts", 500, 3000)
             : room.Plan.Draw($"{kind} lasts", 8000, 25_000);
 
@@ -154,6 +154,7 @@ internal sealed class Faults(Room room) : IAsyncDisposable
             // In its firewall, which spares ARP: without that the machine would soon stop sending too.
             FaultKind.OneWayCut => Cut(cuts => cuts.WithKernelDrop(id, output: false)),
             FaultKind.BlockedLockPort => Drop(room.Network.Node(id), machine, $"tcp dport {port}", $"tcp sport {port}"),
+            FaultKind.SlowLockLink => TrySlowDown(machine),
             FaultKind.DeadBmc => Drop(room.Network.Bmcs, machine, $"ip daddr {NamespaceNetwork.BmcAddress(id)}"),
             FaultKind.HungDisk => HangDisk(machine),
             FaultKind.DaemonDeath => Kill(machine, Machine.Daemon),
@@ -180,6 +181,28 @@ internal sealed class Faults(Room room) : IAsyncDisposable
                 room.Network.Apply(_cuts.Aggregate(LinkCuts.None, (cuts, more) => more(cuts)));
             }
         }
+    }
+
+    private Action? TrySlowDown(Machine machine)
+    {
+        Machine? sender = room.Members.Where(each => each != machine && !each.IsArbiter)
+            .MinBy(each => room.Plan.Draw($"slow link from {each.Name}", 0, 1000));
+        if (sender is null || machine.IsArbiter)
+        {
+            return null;
+        }
+
+        CancellationTokenSource end = new();
+        Task<int> lateFrames = new SlowLink(room, sender, machine)
+            .RunAsync(match => Drop(room.Network.Node(machine.Node.Id), machine, match), end.Token);
+        return () =>
+        {
+            using (end)
+            {
+                end.Cancel();
+                HasMissed |= lateFrames.GetAwaiter().GetResult() == 0;
+            }
+        };
     }
 
     private Action HangDisk(Machine machine)

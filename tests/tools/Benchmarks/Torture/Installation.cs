@@ -7,6 +7,7 @@ namespace Cluster.Benchmarks.Torture;
 internal sealed class Installation(Room room)
 {
     private const int LimitSeconds = 90;
+    private const int MinMoves = 5;
 
     /// <summary>Returns the node to work on, which runs the service, and the fault's target.</summary>
     /// <exception cref="TimeoutException">The cluster did not get there.</exception>
@@ -54,6 +55,15 @@ internal sealed class Installation(Room room)
         {
             // A BMC's "off" is evidence only after another node has seen it report "on".
             await InsistAsync(room.Members.First(each => each != machine), $"clusterctl device probe bmc-{machine.Name}");
+        }
+
+        if (room.Plan.HasSlowLink)
+        {
+            await UntilAsync("enough locks to be packed", () => workers.All(each => room.Read().Has(each.Name, "warm")));
+            if (!await Room.WithinAsync(LimitSeconds, async () => await room.CountMovesAsync() >= MinMoves))
+            {
+                throw new TimeoutException($"waited {LimitSeconds} s for {MinMoves} resources to move");
+            }
         }
 
         await InsistAsync(leader, "clusterctl readiness");

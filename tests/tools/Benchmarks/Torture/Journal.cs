@@ -14,6 +14,8 @@ public sealed class Journal
     private readonly Dictionary<string, int> _first = [];
     private readonly Dictionary<string, int> _latest = [];
     private readonly Dictionary<string, string> _idle = [];
+    private readonly Dictionary<string, int> _grantedAt = [];
+    private readonly Dictionary<(string Machine, string Name), (string Request, int Since)> _waits = [];
 
     /// <summary>The number of lines so far.</summary>
     public int Position { get; private set; }
@@ -41,6 +43,15 @@ public sealed class Journal
     public bool WasFencedBefore(string machine, string other, string what) =>
         Has(machine, "fenced") && !Has(machine, "fenced", _first.GetValueOrDefault($"{other} {what}", int.MaxValue));
 
+    /// <summary>
+    /// A name for which a machine has recorded a long wait after a position. With <paramref name="isOvertaken"/>, one that has been
+    /// granted exclusively since that wait was first recorded; otherwise one that has not.
+    /// </summary>
+    public string? Awaited(string machine, int after, bool isOvertaken) => _waits
+        .Where(wait => wait.Key.Machine == machine && Has(machine, $"waits {wait.Key.Name}", after))
+        .Where(wait => _grantedAt.GetValueOrDefault(wait.Key.Name) > wait.Value.Since == isOvertaken)
+        .Select(wait => wait.Key.Name).FirstOrDefault();
+
     /// <exception cref="InvalidOperationException">No machine writes such a line.</exception>
     public void Add(string line)
     {
@@ -60,6 +71,13 @@ public sealed class Journal
             case ["clash", string name]:
                 Clash(name, $"{machine} got the lock {name} while its former holder lived and had not released it");
                 break;
+            case ["waits", string name, string request]:
+                if (_waits.GetValueOrDefault((machine, name)).Request != request)
+                {
+                    _waits[(machine, name)] = (request, Position);
+                }
+
+                break;
             case ["idle", string command]:
                 _idle[machine] = command;
                 break;
@@ -69,7 +87,7 @@ public sealed class Journal
             case ["struck"]:
                 FirstFault ??= Position;
                 break;
-            case ["granted" or "refused" or "fenced" or "announced"]:
+            case ["granted" or "refused" or "fenced" or "announced" or "warm"]:
                 break;
             default:
                 throw new InvalidOperationException($"line {Position} of the journal is not understood: {line}");
@@ -87,6 +105,7 @@ public sealed class Journal
         if (_grants.Add(grant))
         {
             _holders[name] = (machine, grant, token);
+            _grantedAt[name] = Position;
             if (wasHeld && name != Service && token <= last.Token)
             {
                 Violation ??= $"token-order: {machine} got the lock {name} with the token {token}, after {last.Token}";

@@ -13,6 +13,7 @@ internal sealed class Machine(NodeDefinition node)
     public const string Supervisor = "cluster-services";
     public const string Holder = "holder";
     public const string Rivals = "rivals";
+    public const string Movers = "movers";
 
     public NodeDefinition Node => node;
 

@@ -11,9 +11,13 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
     private const int WindowMs = 4000;
     private const int SteadyWindows = 3;
 
+    // Within two turns, a mover releases what it held and another asks for it. A wait is recorded after 12 s.
+    private static readonly TimeSpan s_slowLinkWatch = TimeSpan.FromSeconds(30);
+
     /// <summary>Observes until the cluster has passed several times in a row, or can no longer pass.</summary>
     public async Task<Judgement> JudgeAsync(TimeSpan watch)
     {
+        watch = room.Plan.HasSlowLink && watch < s_slowLinkWatch ? s_slowLinkWatch : watch;
         Stopwatch clock = Stopwatch.StartNew();
         int passes = 0;
         while (true)
@@ -101,6 +105,8 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                 TakesLocks = journal.Has(name, "granted", since) && !journal.Has(name, "refused", since),
                 IsOwnLockStuck = hadLock && !(lasts && machine.Fault == FaultKind.ClientPause)
                     && !room.Machines.Any(each => journal.Has(each.Name, $"use {name}", since)),
+                UnansweredLock = journal.Awaited(name, since, isOvertaken: true),
+                OwnerlessLock = journal.Awaited(name, since, isOvertaken: false),
                 HasOutlivedLockd = lasts && machine.Fault == FaultKind.LockdDeath && machine.ProcessOf(Machine.Holder) is not null
                     && !journal.Has(name, "boot", journal.FirstFault ?? 0),
                 RunsService = journal.Has(name, $"use {Journal.Service}", since),

@@ -137,6 +137,14 @@ internal sealed class Room : IAsyncDisposable
     public Task<ClusterDocument?> StatusAsync(Machine machine) => WholeAnswer.TryGetAsync(
         _http, new Uri(machine.Node.ApiUrl, "/v1/cluster"), ApiJson.Default.ClusterDocument, CancellationToken.None);
 
+    /// <summary>How many trees have moved to the present members of the lock space, by their own count.</summary>
+    public async Task<long> CountMovesAsync()
+    {
+        LockSpaceDocument?[] all = await Task.WhenAll(Members.Select(machine => WholeAnswer.TryGetAsync(
+            _http, new Uri(machine.Node.ApiUrl, "/v1/locks/default"), ApiJson.Default.LockSpaceDocument, CancellationToken.None)));
+        return all.Max(space => space?.Members.Sum(member => member.Report?.TreesTaken ?? 0) ?? 0);
+    }
+
     /// <summary>The member that says that it leads, and has a lease.</summary>
     public async Task<Machine?> LeaderAsync()
     {
@@ -186,6 +194,7 @@ internal sealed class Room : IAsyncDisposable
 
         string names = string.Join(',', Enumerable.Range(1, plan.Cell.Machines).Select(id => $"n{id}"));
         string units = machine.IsArbiter ? "" : $"{Machine.Lockd} {Machine.Supervisor} {Machine.Holder} {Machine.Rivals}";
+        units += plan.HasSlowLink && !machine.IsArbiter ? $" {Machine.Movers}" : "";
         return $"#!/bin/bash\nexport TORTURE_OWNER={Environment.ProcessId}\n"
             + $"exec '{Machine.Script("boot.sh")}' {node.Hosts[0]}:{node.LockdPort} {names} clusterd {units}\n";
     }

@@ -45,6 +45,7 @@ internal static class Round
         Judgement judgement = await new Observer(room, terminal, worked, isWorkDone).JudgeAsync(watch);
         Journal journal = room.Read();
         string notes = (isWorkDone ? "" : "; the work was not completed") + (faults.HasMissed ? "; a fault found no victim" : "");
+        notes += plan.HasSlowLink ? $"; {await room.CountMovesAsync()} moves" : "";
         RoundResult result = new(judgement.Passes && journal.Violation is null, journal.Violation ?? $"{judgement}{notes}")
         {
             IsJudged = true,

@@ -14,6 +14,9 @@ public sealed record RoundPlan(Cell Cell, FaultKind Second, string Engine, int S
     public static IReadOnlyList<FaultKind> SecondFaults { get; } =
         [.. Enum.GetValues<FaultKind>().Where(kind => kind != FaultKind.Blackout)];
 
+    /// <summary>Its machines also run the users that make resources move.</summary>
+    public bool HasSlowLink => Cell.Fault == FaultKind.SlowLockLink || Second == FaultKind.SlowLockLink;
+
     /// <summary>The DotNext engine has no two-node mode, and one vote for each node.</summary>
     public static bool Supports(string engine, Cell cell) =>
         engine == Engines.BuiltIn || (cell.Shape != Shape.Two && cell.Work != Work.Votes);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 
@@ -7,16 +6,9 @@ namespace Cluster.Tests.Support.Network;
 
 /// <summary>
 /// A slow hub, for kernels without netem: each frame that arrives at one port is sent out of all others a fixed time later.
-/// It uses packet sockets (packet(7)), which see a frame before the bridge does.
 /// </summary>
 internal sealed class FrameDelay : IAsyncDisposable
 {
-    private const int PacketLevel = 263;
-    private const int IgnoreOutgoing = 23;
-
-    /// <summary>PACKET_VNET_HDR. A veth leaves checksums and segmentation undone, and this header passes that on.</summary>
-    private const int OffloadHeader = 15;
-
     private readonly Channel<(Socket From, byte[] Frame, long At)> _frames =
         Channel.CreateBounded<(Socket, byte[], long)>(10_000);
 
@@ -26,7 +18,7 @@ internal sealed class FrameDelay : IAsyncDisposable
 
     public FrameDelay(NetworkNamespace inside, IEnumerable<int> interfaces, TimeSpan delay)
     {
-        _ports = [.. interfaces.Select(index => inside.Enter(() => Open(index)))];
+        _ports = [.. interfaces.Select(index => inside.Enter(() => PacketSocket.Open(index)))];
         _relay = Task.WhenAll(_ports.Select(ReceiveAsync).Append(SendAsync(delay)));
     }
 
@@ -40,15 +32,6 @@ internal sealed class FrameDelay : IAsyncDisposable
         {
             throw new InvalidOperationException($"the relay of frames failed: {failure.Message}", failure);
         }
-    }
-
-    private static Socket Open(int index)
-    {
-        Socket socket = new(AddressFamily.Packet, SocketType.Raw, ProtocolType.Unspecified);
-        socket.SetRawSocketOption(PacketLevel, OffloadHeader, BitConverter.GetBytes(1));
-        socket.SetRawSocketOption(PacketLevel, IgnoreOutgoing, BitConverter.GetBytes(1));
-        socket.Bind(new LinkEndPoint(index));
-        return socket;
     }
 
     private async Task ReceiveAsync(Socket port)
@@ -74,23 +57,6 @@ internal sealed class FrameDelay : IAsyncDisposable
             {
                 await port.SendAsync(frame, _stop.Token);
             }
-        }
-    }
-
-    /// <summary>A sockaddr_ll for all protocols on one interface.</summary>
-    private sealed class LinkEndPoint(int index) : EndPoint
-    {
-        private const byte AllProtocols = 3;
-
-        public override AddressFamily AddressFamily => AddressFamily.Packet;
-
-        public override EndPoint Create(SocketAddress socketAddress) => this;
-
-        public override SocketAddress Serialize()
-        {
-            SocketAddress address = new(AddressFamily.Packet, 20) { [3] = AllProtocols };
-            BitConverter.GetBytes(index).CopyTo(address.Buffer[4..]);
-            return address;
         }
     }
 }

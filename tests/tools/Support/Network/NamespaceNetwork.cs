@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Cluster.Tests.DevCluster;
 
@@ -122,7 +124,7 @@ public sealed class NamespaceNetwork : INodeNetwork, IDisposable
     public async Task DelayAsync(TimeSpan delay, Func<Task> during)
     {
         int[] nodes = [.. Enumerable.Range(1, Nodes)];
-        IEnumerable<int> ports = nodes.Select(node => Link(_switch, LinkCuts.Port(node, 0)).GetProperty("ifindex").GetInt32());
+        IEnumerable<int> ports = nodes.Select(PortIndex);
         await using FrameDelay relay = new(_switch, ports, delay);
         Apply(nodes.Aggregate(LinkCuts.None, (cuts, node) => cuts.WithIsolated(node, Nodes, networks: 1)));
         try
@@ -133,6 +135,19 @@ public sealed class NamespaceNetwork : INodeNetwork, IDisposable
         {
             Heal();
         }
+    }
+
+    /// <summary>
+    /// Copies what one node sends to a TCP port of another on the first network while <paramref name="during"/> runs, and
+    /// delivers it afterwards, in order. The caller has the receiver drop the originals meanwhile.
+    /// </summary>
+    /// <returns>The number of frames.</returns>
+    public async Task<int> DeliverLateAsync(int from, int to, int port, Func<Task> during)
+    {
+        (int entering, int leaving) = (PortIndex(from), PortIndex(to));
+        using Socket entrance = _switch.Enter(() => PacketSocket.Open(entering));
+        using Socket exit = _switch.Enter(() => PacketSocket.Open(leaving));
+        return await FrameReplay.RunAsync(entrance, exit, new IPEndPoint(IPAddress.Parse(Address(to, 0)), port), during);
     }
 
     /// <summary>Fixes the ARP tables of the first network. ARP's retries would lengthen a cut by up to a second.</summary>
@@ -160,6 +175,8 @@ public sealed class NamespaceNetwork : INodeNetwork, IDisposable
 
     private static JsonElement Link(NetworkNamespace inside, string name) =>
         JsonElement.Parse(inside.Exec("ip", ["-json", "link", "show", "dev", name]))[0];
+
+    private int PortIndex(int node) => Link(_switch, LinkCuts.Port(node, 0)).GetProperty("ifindex").GetInt32();
 
     private void Build(int nodes)
     {

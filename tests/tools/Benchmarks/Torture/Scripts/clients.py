@@ -23,11 +23,11 @@ def record(text):
     os.write(JOURNAL, f"{MACHINE} {text}\n".encode())
 
 
-def is_alone(guard):
+def is_alone(guard, mode=fcntl.LOCK_EX):
     """A former holder keeps this file lock of the host even while it hangs. One that is dying needs a moment to close it."""
     for _ in range(20):
         try:
-            fcntl.flock(guard, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            fcntl.flock(guard, mode | fcntl.LOCK_NB)
             return True
         except BlockingIOError:
             time.sleep(0.05)
@@ -71,9 +71,9 @@ def crash(failure):
     os._exit(70)
 
 
-if len(sys.argv) == 1:
+if __name__ == "__main__" and len(sys.argv) == 1:
     repeat(use, MACHINE, math.inf, None)
-else:
+elif __name__ == "__main__":
     threading.excepthook = crash
     for other in set(sys.argv[1].split(",")) - {MACHINE}:
         threading.Thread(target=repeat, args=(use, other, 0, 0), daemon=True).start()

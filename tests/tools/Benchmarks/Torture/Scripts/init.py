@@ -114,6 +114,7 @@ def main(address, machines, *enabled):
         "cluster-services": [HOME / "bin/clusterctl", "service", "supervise", *members, "-e", f"unix:{HOME}/run/api.sock"],
         "holder": client,
         "rivals": [*client, machines],
+        "movers": [sys.executable, "-BS", SCRIPTS / "movers.py", machines],
     }
     os.environ.update(LOCKD_WAIT="forever", CLUSTER_LOCKD_SOCKET=locks, PYTHONPATH=f"{CHECKOUT}/api/Python", TMPDIR="/run")
 
