@@ -48,7 +48,14 @@ public sealed class SlowLinkTests
         LockSpaceChecker space = world.Checks.LockSpaces[group];
         Assert.InRange(world.LockLinks.Slow.LateMessages, 100, int.MaxValue);
         Assert.InRange(space.Members.Sum(member => member.Slices), 10, int.MaxValue);
+        Assert.InRange(space.Members.Sum(member => member.Packings), 10, int.MaxValue);
         Assert.InRange(space.Expiries, 10, int.MaxValue);
         Assert.InRange(space.Members.Sum(member => member.Core.Counters.TreesTaken), 10, int.MaxValue);
+        Assert.InRange(space.State.Audits, 50, int.MaxValue);
     }
+
+    [Tier(Tier.Default)]
+    [Fact]
+    public void The_audit_finds_the_route_that_a_late_message_has_changed() =>
+        Assert.Equal("audit", MutantTests.Catch("late-move-trusted").Rule);
 }

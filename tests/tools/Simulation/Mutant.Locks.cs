@@ -1,4 +1,5 @@
 using Cluster.Locks.Mastering;
+using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation;
 
@@ -7,6 +8,8 @@ internal sealed partial record Mutant
 {
     public LockSpaceMutations Locks { get; init; }
 
+    public MoveMutations Moves { get; init; }
+
     /// <summary>The lock core's host starts a generation of its own as soon as a member has departed.</summary>
     public bool RecoversBeforeStart { get; init; }
 
@@ -14,7 +17,8 @@ internal sealed partial record Mutant
     public bool KeepsFirstLease { get; init; }
 
     /// <summary>Only the seeds from <see cref="SeedRun.FirstWithLocks"/> on show it.</summary>
-    public bool NeedsLocks => RecoversBeforeStart || KeepsFirstLease || Locks != LockSpaceMutations.None;
+    public bool NeedsLocks =>
+        RecoversBeforeStart || KeepsFirstLease || Locks != LockSpaceMutations.None || Moves != MoveMutations.None;
 
     private static IEnumerable<Mutant> OfLocks() =>
     [
@@ -35,6 +39,13 @@ internal sealed partial record Mutant
         {
             KeepsFirstLease = true,
             Symptom = "lock requests are not granted",
+        },
+        new("late-move-trusted", "S8", "takes the sender of a move that was given up for the master, however late its message")
+        {
+            Moves = MoveMutations.TrustLateMoves,
+            Rules = ["audit"],
+            World = SeedClass.MemberSwarm,
+            Suits = plan => plan.HasOnlySlowLockLinks,
         },
     ];
 }

@@ -62,6 +62,9 @@ internal sealed class LockMember
     /// <summary>The walks that it has interrupted and continued in a later step.</summary>
     public int Slices { get; private set; }
 
+    /// <summary>The steps after which it had more packed locks than before.</summary>
+    public int Packings { get; private set; }
+
     private Machine Machine => Process.Machine;
 
     public bool Holds(LockId id) => !_users.IsEnded && _users.Find(id) is { IsHeld: true };
@@ -95,6 +98,7 @@ internal sealed class LockMember
     /// <summary>A user acts, the timer fires, and once a second the member reports to its daemon.</summary>
     public void Tick(Daemon daemon)
     {
+        _space.State.Look();
         if (!_users.IsEnded && _space.Includes(this))
         {
             Server?.Tick();
@@ -154,7 +158,9 @@ internal sealed class LockMember
             }
         }
 
+        int packed = Core.Parts.Locks.PackedCount;
         input(now);
+        Packings += Core.Parts.Locks.PackedCount > packed ? 1 : 0;
         Server?.StoreTestimonies();
         CarryOut();
         if (Core.HasBacklog && !_isSliceQueued)
@@ -201,6 +207,7 @@ internal sealed class LockMember
             return;
         }
 
+        _space.State.CheckEffects(this);
         _users.Reports.Deliver();
         effects.Messages.ForEach(Send);
         Generation[] recovered = [.. effects.Recovered];

@@ -29,6 +29,8 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
 
     public LockLedger Ledger { get; } = new();
 
+    public LockStateChecker State => field ??= new LockStateChecker(World, this);
+
     /// <summary>The cluster has recovered, and the users make their last requests.</summary>
     public bool IsFinishing { get; private set; }
 

@@ -26,6 +26,7 @@ internal static class LockThresholds
             LocksAtHand = ofAll.Pick([0, 16]),
             SliceSize = world.Plan.Cell is null ? ofAll.Pick([2, 512]) : 512,
             Mutations = world.Mutant.Locks,
+            MoveMutations = world.Mutant.Moves,
         };
         return !world.Plan.StrainsLocks ? mixed : mixed with
         {
