@@ -140,8 +140,8 @@ internal sealed class CutWatch(
     }
 
     /// <summary>
-    /// The reports of a cut that has ended go one by one, and the last ones look like a smaller cut with another losing side (L3).
-    /// The wait is bounded, so that a link that keeps failing does not protect a lasting cut.
+    /// The reports of a cut that has ended go one by one, and the last ones look like a smaller cut with another losing side
+    /// (L3). The wait is bounded, so that a link that keeps failing does not protect a lasting cut.
     /// </summary>
     private bool AwaitsStaleReports(Age age)
     {

@@ -44,8 +44,8 @@ public sealed class Journal
         Has(machine, "fenced") && !Has(machine, "fenced", _first.GetValueOrDefault($"{other} {what}", int.MaxValue));
 
     /// <summary>
-    /// A name for which a machine has recorded a long wait after a position. With <paramref name="isOvertaken"/>, one that has been
-    /// granted exclusively since that wait was first recorded; otherwise one that has not.
+    /// A name for which a machine has recorded a long wait after a position. With <paramref name="isOvertaken"/>, one that has
+    /// been granted exclusively since that wait was first recorded; otherwise one that has not.
     /// </summary>
     public string? Awaited(string machine, int after, bool isOvertaken) => _waits
         .Where(wait => wait.Key.Machine == machine && Has(machine, $"waits {wait.Key.Name}", after))

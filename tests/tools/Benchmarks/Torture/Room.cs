@@ -141,7 +141,10 @@ internal sealed class Room : IAsyncDisposable
     public async Task<long> CountMovesAsync()
     {
         LockSpaceDocument?[] all = await Task.WhenAll(Members.Select(machine => WholeAnswer.TryGetAsync(
-            _http, new Uri(machine.Node.ApiUrl, "/v1/locks/default"), ApiJson.Default.LockSpaceDocument, CancellationToken.None)));
+            _http,
+            new Uri(machine.Node.ApiUrl, "/v1/locks/default"),
+            ApiJson.Default.LockSpaceDocument,
+            CancellationToken.None)));
         return all.Max(space => space?.Members.Sum(member => member.Report?.TreesTaken ?? 0) ?? 0);
     }
 

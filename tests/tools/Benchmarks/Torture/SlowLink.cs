@@ -10,7 +10,7 @@ internal sealed class SlowLink(Room room, Machine from, Machine to)
     /// <summary>A series of short holds, which expel no member, or one long one.</summary>
     public static int DurationMs(RoundPlan plan) => IsSeries(plan) ? SeriesMs : plan.Draw("slow link lasts", 10_000, 60_001);
 
-    /// <summary>Holds the link before it returns. The task ends after the last delivery, with the number of late frames.</summary>
+    /// <summary>Holds the link before it returns. The task ends with the fault, and counts the late frames.</summary>
     /// <param name="drop">Keeps the packets that fit a match from their receiver, and returns what ends that.</param>
     /// <param name="end">The end of the fault.</param>
     public async Task<int> RunAsync(Func<string, Action> drop, CancellationToken end)
