@@ -13,7 +13,9 @@ internal sealed class SlowLinks(Timeline time, string traffic)
     /// <summary>The messages that have been delivered late.</summary>
     public int LateMessages { get; private set; }
 
-    public bool Holds(uint from, uint to) => _held.Count > 0 && _held.ContainsKey((from, to));
+    public bool HoldsAny => _held.Count > 0;
+
+    public bool Holds(uint from, uint to) => HoldsAny && _held.ContainsKey((from, to));
 
     /// <summary>False if that direction is held already.</summary>
     public bool TryHold(uint from, uint to, long span)
