@@ -29,6 +29,8 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
 
     public LockLedger Ledger { get; } = new();
 
+    public LockStateChecker State => field ??= new LockStateChecker(World, this);
+
     /// <summary>The cluster has recovered, and the users make their last requests.</summary>
     public bool IsFinishing { get; private set; }
 
@@ -40,6 +42,9 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
 
     /// <summary>Locks of surviving members whose master departed.</summary>
     public int RemasteredLocks { get; private set; }
+
+    /// <summary>The messages by which a master gave an unused resource back to another member's directory.</summary>
+    public int Expiries { get; private set; }
 
     public void Joined(LockMember member) => _members.Add(member.Core.Self, member);
 
@@ -72,10 +77,15 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
     public void Sending(LockMember member, MemberId to, LockMessage message)
     {
         // A retransmission needs no lease.
-        if (message.Body is LockMessageBody.Completed { Status: LockStatus.Granted }
-            && message.Sequence > _lastSent.GetValueOrDefault((member.Core.Self, to)))
+        if (message.Sequence <= _lastSent.GetValueOrDefault((member.Core.Self, to)))
         {
-            _lastSent[(member.Core.Self, to)] = message.Sequence;
+            return;
+        }
+
+        _lastSent[(member.Core.Self, to)] = message.Sequence;
+        Expiries += message.Body is LockMessageBody.Forget ? 1 : 0;
+        if (message.Body is LockMessageBody.Completed { Status: LockStatus.Granted })
+        {
             RequireLease(member);
         }
     }
