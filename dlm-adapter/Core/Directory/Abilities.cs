@@ -32,8 +32,8 @@ public enum Abilities : long
     Continuity = 1 << 11,
 
     /// <summary>
-    /// No late message of a move misleads it about where its locks are. As master, it names the copy of a request that it refuses,
-    /// and reports held locks that its table lacks. A member with this bit moves trees only while all members have it.
+    /// No late message of a move misleads it about where its locks are. As master, it names the copy of a request that it
+    /// refuses, and reports held locks that its table lacks. A member with this bit moves trees only while all members have it.
     /// </summary>
     ExactRoutes = 1 << 12,
 

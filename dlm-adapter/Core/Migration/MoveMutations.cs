@@ -1,6 +1,8 @@
 namespace Cluster.Locks.Mastering;
 
-/// <summary>Deliberate faults in where a member takes its locks to be, so that a test can show that its checker sees them.</summary>
+/// <summary>
+/// Deliberate faults in where a member takes its locks to be, so that a test can show that its checker sees them.
+/// </summary>
 [Flags]
 internal enum MoveMutations
 {
@@ -12,7 +14,9 @@ internal enum MoveMutations
     /// <summary>After a move, expect every answer from the new master, also for a request that went to a third member.</summary>
     RedirectAllRequests = 1 << 1,
 
-    /// <summary>Take part in a move while recovering, and leave the requests that await their repeat with the former master.</summary>
+    /// <summary>
+    /// Take part in a move while recovering, and leave the requests that await their repeat with the former master.
+    /// </summary>
     MoveWhileRecovering = 1 << 2,
 
     /// <summary>Take part in a second move of a tree before the end of the first is known.</summary>

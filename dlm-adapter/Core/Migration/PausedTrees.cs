@@ -7,8 +7,8 @@ namespace Cluster.Locks.Mastering;
 /// <para>
 /// A move's messages may arrive arbitrarily late, when the tree has long moved on without this member. So they say nothing about
 /// where the tree is now. They say only what became of the locks and requests that this member had at the <em>former master</em>,
-/// which sent the pause. The rule: <b>a member takes part in one move of a tree at a time, and the end of a move changes only what
-/// named its former master.</b>
+/// which sent the pause. The rule: <b>a member takes part in one move of a tree at a time, and the end of a move changes only
+/// what named its former master.</b>
 /// </para>
 /// <para>
 /// Each move ends with one <see cref="LockMessageBody.Moved"/>: from the former master if it gave up, else from the new one. A
@@ -29,8 +29,8 @@ internal sealed class PausedTrees(
 
     public void OnPause(MemberId from, LockMessageBody.Pause pause)
     {
-        // Without a lease it could serve neither as the tree's master nor as its directory. In a recovery, it has not yet told the
-        // masters all that it has kept back.
+        // Without a lease it could serve neither as the tree's master nor as its directory. In a recovery, it has not yet told
+        // the masters all that it has kept back.
         bool isAble = view.MayServe;
         if (Mutants.IsOn(view.Options.MoveMutations, MoveMutations.MoveWhileRecovering))
         {
@@ -63,8 +63,8 @@ internal sealed class PausedTrees(
     public void PauseOwn(Route route) => Pause(route, view.Self, isQuiet: true);
 
     /// <summary>
-    /// A move has ended, and <paramref name="master"/> has the tree. What was asked of the former master is in its queues, and what
-    /// was kept back is sent now, in its order. Returns the former master; none if this member took no part in the move.
+    /// A move has ended, and <paramref name="master"/> has the tree. What was asked of the former master is in its queues, and
+    /// what was kept back is sent now, in its order. Returns the former master; none if this member took no part in the move.
     /// </summary>
     public MemberId End(ResourceName root, MemberId master)
     {

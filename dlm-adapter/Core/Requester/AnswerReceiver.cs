@@ -35,7 +35,8 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
             return completion.Status != LockStatus.Granted;
         }
 
-        // A master without ExactRoutes may refuse one copy of a request and grant the next, so a first grant counts from any member.
+        // A master without ExactRoutes may refuse one copy of a request and grant the next, so a first grant counts from any
+        // member.
         bool isFirstGrant = !local.IsHeld && completion.Status == LockStatus.Granted;
         if (local.State == LocalLockState.Releasing)
         {
@@ -43,7 +44,9 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         }
 
         // An answer to an older operation, or from a member that is no longer asked.
-        if (local.State != LocalLockState.Asking || local.Operation != completion.Operation || (local.SentTo != from && !isFirstGrant))
+        if (local.State != LocalLockState.Asking
+            || local.Operation != completion.Operation
+            || (local.SentTo != from && !isFirstGrant))
         {
             return true;
         }

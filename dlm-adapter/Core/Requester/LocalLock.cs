@@ -37,8 +37,8 @@ internal class LocalLock(ulong number, Route route, string? owner)
     public LockFlags Flags;
 
     /// <summary>
-    /// The addressee of the operation under way; none while it is not sent. A request has one addressee at a time, and keeps it until
-    /// that member refuses the request, hands it on in a move, or departs. So its release always follows it.
+    /// The addressee of the operation under way; none while it is not sent. A request has one addressee at a time, and keeps it
+    /// until that member refuses the request, hands it on in a move, or departs. So its release always follows it.
     /// </summary>
     public MemberId SentTo;
 
@@ -82,8 +82,12 @@ internal class LocalLock(ulong number, Route route, string? owner)
     /// <summary>An operation is under way, and has yet to be sent, or to be sent again.</summary>
     public bool IsUnsent => State == LocalLockState.Asking && (SentTo == MemberId.None || MustRepeat);
 
-    public LockMessageBody.Request ToRequest() =>
-        new(Resource, Number, Operation, Requested, Flags) { Parent = Branch?.ParentNumber ?? 0, Range = Range, Repeats = Repeats };
+    public LockMessageBody.Request ToRequest() => new(Resource, Number, Operation, Requested, Flags)
+    {
+        Parent = Branch?.ParentNumber ?? 0,
+        Range = Range,
+        Repeats = Repeats,
+    };
 
     /// <summary>Makes it a sub-lock, on the resource of this name below the parent's.</summary>
     public void Attach(ResourceName resource, LocalLock parent)

@@ -22,7 +22,9 @@ internal sealed class OperationSender(
     /// <summary>False if the lock's operation is kept for <see cref="SendWhatWasKept"/>.</summary>
     public bool MaySend(LocalLock local) => view.IsServing || early.TryRoute(local);
 
-    /// <summary>False while an operation in this tree would be kept back: the tree is withheld, paused or outside the summary.</summary>
+    /// <summary>
+    /// False while an operation in this tree would be kept back: the tree is withheld, paused or outside the summary.
+    /// </summary>
     public bool IsOpen(Route route) => !ownMaster.Withholds(route.Name) && IsInSummary(route) && !route.IsPaused;
 
     /// <summary>Sends the operation under way to the master, or finds out first who that is.</summary>
@@ -226,7 +228,9 @@ internal sealed class OperationSender(
         {
             route.Master = view.Server;
         }
-        else if (route is { LookupUnderWay: false, Waiting.Count: 0 } && route.Master == MemberId.None && ownMaster.Masters(route.Name))
+        else if (route.Master == MemberId.None
+            && route is { LookupUnderWay: false, Waiting.Count: 0 }
+            && ownMaster.Masters(route.Name))
         {
             route.Master = view.Self;
             route.Since = view.Generation;

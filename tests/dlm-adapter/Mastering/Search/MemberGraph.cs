@@ -73,7 +73,8 @@ internal sealed class MemberGraph(ResourceName resource, Func<LockSpaceOptions, 
     /// <summary>For the audit. The member must be idle.</summary>
     public MemberState StateOf(int node) => _nodes[node].Audited ??= new MemberState(Rebuild(node).Core);
 
-    private static bool IsIgnored(FieldInfo field) => IgnoredParts.Contains(field.FieldType) || IgnoredFields.Contains(field.Name);
+    private static bool IsIgnored(FieldInfo field) =>
+        IgnoredParts.Contains(field.FieldType) || IgnoredFields.Contains(field.Name);
 
     private static object ContentsOf(object part) => part switch
     {

@@ -3,7 +3,9 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering.Tests.Search;
 
-/// <summary>One state of one member in a <see cref="MemberGraph"/>: how it is reached, and what the search asks about it.</summary>
+/// <summary>
+/// One state of one member in a <see cref="MemberGraph"/>: how it is reached, and what the search asks about it.
+/// </summary>
 internal sealed class MemberNode(RealMember real, ResourceName resource)
 {
     public required int Member { get; init; }

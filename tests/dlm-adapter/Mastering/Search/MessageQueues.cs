@@ -1,6 +1,8 @@
 namespace Cluster.Locks.Mastering.Tests.Search;
 
-/// <summary>Gives each sequence of messages a number, so that a state of the search has one word for a link. 0 is the empty one.</summary>
+/// <summary>
+/// Gives each sequence of messages a number, so that a state of the search has one word for a link. 0 is the empty one.
+/// </summary>
 internal sealed class MessageQueues
 {
     private readonly List<(int Head, int Tail)> _queues = [(-1, 0)];

@@ -4,7 +4,9 @@ using Step = (int Member, Cluster.Locks.Mastering.Tests.Search.MemberInput Input
 
 namespace Cluster.Locks.Mastering.Tests.Search;
 
-/// <summary>Searches every interleaving within some bounds, from each of a few beginnings in which member 1 is the master.</summary>
+/// <summary>
+/// Searches every interleaving within some bounds, from each of a few beginnings in which member 1 is the master.
+/// </summary>
 internal static class MoveSearch
 {
     /// <summary>The calls before the search. A member that has released its lock remembers the master.</summary>
@@ -48,7 +50,8 @@ internal static class MoveSearch
         {
             if (explorer.Explore(model.Start(calls, bounds)) is { } found)
             {
-                first = found with { Steps = [$"m1 is the master, m{directory} the directory member, and {name}", .. found.Steps] };
+                string beginning = $"m1 is the master, m{directory} the directory member, and {name}";
+                first = found with { Steps = [beginning, .. found.Steps] };
                 break;
             }
         }

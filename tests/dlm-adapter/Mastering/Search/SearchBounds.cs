@@ -6,7 +6,9 @@ internal readonly record struct SearchBounds
     /// <summary>Moves that a master begins, to either other member.</summary>
     public byte Moves { get; init; }
 
-    /// <summary>Moves that are given up while messages are still under way. One that a member declines is given up besides.</summary>
+    /// <summary>
+    /// Moves that are given up while messages are still under way. One that a member declines is given up besides.
+    /// </summary>
     public byte GiveUps { get; init; }
 
     /// <summary>New requests, for PR or for EX.</summary>

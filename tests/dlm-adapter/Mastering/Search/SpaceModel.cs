@@ -240,8 +240,9 @@ internal sealed class SpaceModel(MemberGraph graph) : IModel<SpaceState, Step>
         }
     }
 
-    // What the member has sent may still arrive, until the receiver starts the next generation. Its successor starts that at once,
-    // which hides no interleaving: it could take no message before, and nothing forces the others to take its messages early.
+    // What the member has sent may still arrive, until the receiver starts the next generation. Its successor starts that at
+    // once, which hides no interleaving: it could take no message before, and nothing forces the others to take its messages
+    // early.
     private void End(ref SpaceState state, int member)
     {
         state.Departed = member;
@@ -295,7 +296,7 @@ internal sealed class SpaceModel(MemberGraph graph) : IModel<SpaceState, Step>
         bool isExclusive = grant.Mode == LockMode.EX;
         if (grant.Token <= (isExclusive ? state.Greatest : state.GreatestExclusive))
         {
-            throw new Violation($"S6: {grant.Id} is granted {grant.Mode} with the token {grant.Token}, which is not the greatest");
+            throw new Violation($"S6: {grant.Id} is granted {grant.Mode} with the outdated token {grant.Token}");
         }
 
         state.Greatest = grant.Token > state.Greatest ? grant.Token : state.Greatest;

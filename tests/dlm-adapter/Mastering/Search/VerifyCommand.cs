@@ -27,13 +27,15 @@ internal static class VerifyCommand
         string[] mutants = Enum.GetNames<MoveMutations>()[1..];
         if (rest is not ([] or ["--mutant", _]) || (rest is [_, string name] && !mutants.Contains(name)))
         {
-            Console.Error.WriteLine($"verify: can't use '{string.Join(' ', rest)}'. Mutants: {string.Join(", ", mutants)}.\n{Usage}");
+            Console.Error.WriteLine($"verify: can't use '{string.Join(' ', rest)}'.\n{Usage}");
+            Console.Error.WriteLine($"The mutants are {string.Join(", ", mutants)}.");
             return 2;
         }
 
         MoveMutations mutant = rest is [_, string chosen] ? Enum.Parse<MoveMutations>(chosen) : MoveMutations.None;
-        Console.WriteLine("Every interleaving of three members and one resource, with its directory entry at each member in turn.");
-        Console.WriteLine($"m1 is the master, and at first: {string.Join("; or ", MoveSearch.Beginnings.Select(each => each.Name))}.");
+        Console.WriteLine("Every interleaving of three members and one resource, with each member as its directory in turn.");
+        string beginnings = string.Join("; or ", MoveSearch.Beginnings.Select(each => each.Name));
+        Console.WriteLine($"m1 is the master, and at first: {beginnings}.");
         foreach (SearchBounds bounds in rest.Length < arguments.Length ? Quick : [.. Quick, .. Whole])
         {
             SearchResult result = MoveSearch.Run(bounds, options => options with { MoveMutations = mutant });

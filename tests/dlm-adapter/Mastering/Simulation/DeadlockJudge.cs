@@ -94,8 +94,8 @@ internal sealed class DeadlockJudge(TimeSpan interval, LockLedger ledger, Func<L
         _ever.TryGetValue((broken.Id, broken.Operation), out List<HashSet<LockId>>? all)
         && all.Exists(deadlock => broken.Cycle.All(edge => deadlock.Contains(edge.Waiter)));
 
-    // The input that ends a recovery may queue a request and refuse it, and the world is not looked at in between. By what the users
-    // know, each waiter is excluded by a lock that the next waiter's transaction holds.
+    // The input that ends a recovery may queue a request and refuse it, and the world is not looked at in between. By what the
+    // users know, each waiter is excluded by a lock that the next waiter's transaction holds.
     private bool IsThere(BrokenDeadlock broken) => Enumerable.Range(0, broken.Cycle.Count).All(at =>
         ledger.Find(broken.Cycle[at].Waiter) is { IsAsking: true } waiter
         && ledger.Find(broken.Cycle[at].Blocker!.Value.Id) is { IsHeld: true, IsAsking: false } blocker

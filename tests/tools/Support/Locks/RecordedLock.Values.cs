@@ -31,7 +31,8 @@ public sealed partial class RecordedLock
     private static string Text(ReadOnlyMemory<byte> contents) =>
         contents.Span.ContainsAnyExcept((byte)0) ? Convert.ToHexString(contents.Span.TrimEnd((byte)0)) : "";
 
-    private RecordedValue? Seen() => UsesValue ? new RecordedValue(_held.IsValueValid ? Text(_held.ValueBlock) : "", _held.IsValueValid) : null;
+    private RecordedValue? Seen() =>
+        UsesValue ? new RecordedValue(_held.IsValueValid ? Text(_held.ValueBlock) : "", _held.IsValueValid) : null;
 
     // What a conversion down writes: what was set, or what was there before.
     private (string? Given, bool Invalidates) Leaving(LockMode mode, LockFlags flags)

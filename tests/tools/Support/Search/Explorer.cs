@@ -16,7 +16,9 @@ internal sealed class Explorer<TState, TStep>(IModel<TState, TStep> model)
 
     public long Transitions { get; private set; }
 
-    /// <summary>Returns the broken invariant and the steps that lead to it; null if none breaks. It skips states of earlier calls.</summary>
+    /// <summary>
+    /// Returns the broken invariant and the steps that lead to it; null if none breaks. It skips states of earlier calls.
+    /// </summary>
     public Counterexample? Explore(TState start)
     {
         _path.Clear();

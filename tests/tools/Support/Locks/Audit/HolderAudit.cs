@@ -3,7 +3,9 @@ using static Cluster.Locks.Mastering.Tests.Audit.LockSpaceAudit;
 
 namespace Cluster.Locks.Mastering.Tests.Audit;
 
-/// <summary>In a settled lock space, each lock and each request is in the table that its member names, and is the same there.</summary>
+/// <summary>
+/// In a settled lock space, each lock and each request is in the table that its member names, and is the same there.
+/// </summary>
 internal static class HolderAudit
 {
     public static void Check(MemberState member, Dictionary<ResourceName, MemberState> masters)
@@ -31,7 +33,8 @@ internal static class HolderAudit
 
         if (member.OpenRoutes.Count > 0 || member.TreesMoving > 0)
         {
-            throw Broken("open route", $"{member.Self} moves {member.TreesMoving} trees, and has {string.Join(", ", member.OpenRoutes)}");
+            string routes = string.Join(", ", member.OpenRoutes);
+            throw Broken("open route", $"{member.Self} moves {member.TreesMoving} trees, and has {routes}");
         }
     }
 
@@ -67,7 +70,8 @@ internal static class HolderAudit
         }
 
         // Above CR, a lock excludes every other writer of the value block.
-        if (own.Held > LockMode.CR && !own.Value.IsNone && !theirs.Value.IsNone && !own.Value.Span.SequenceEqual(theirs.Value.Span))
+        if (own.Held > LockMode.CR && !own.Value.IsNone && !theirs.Value.IsNone
+            && !own.Value.Span.SequenceEqual(theirs.Value.Span))
         {
             throw Broken("wrong value block", $"{id} has {own.Value}, but its master has {theirs.Value}");
         }

@@ -7,8 +7,8 @@ namespace Cluster.Locks.Mastering.Tests.Audit;
 /// Compares what the members of a lock space believe. A wrong belief is far more common than the wrong grant that it leads to
 /// after several further rare steps, so the simulations do not wait for the grant.
 /// <para>
-/// The beliefs must agree whenever the lock space is <em>settled</em>: all members serve one generation with a lease, no message is
-/// under way, and no work waits for a tick. A broken invariant is a <see cref="Violation"/> that begins with "audit".
+/// The beliefs must agree whenever the lock space is <em>settled</em>: all members serve one generation with a lease, no message
+/// is under way, and no work waits for a tick. A broken invariant is a <see cref="Violation"/> that begins with "audit".
 /// </para>
 /// </summary>
 internal static class LockSpaceAudit

@@ -3,7 +3,9 @@ using static Cluster.Locks.Mastering.Tests.Audit.LockSpaceAudit;
 
 namespace Cluster.Locks.Mastering.Tests.Audit;
 
-/// <summary>In a settled lock space, a master's table has only locks that their owners know, and obeys the rules of granting.</summary>
+/// <summary>
+/// In a settled lock space, a master's table has only locks that their owners know, and obeys the rules of granting.
+/// </summary>
 internal static class TableAudit
 {
     public static void Check(MemberState master, IReadOnlyList<MemberState> members)
@@ -42,7 +44,7 @@ internal static class TableAudit
         LockRecord record = entry.Record;
         if (entry.IsHeld && record.Token >= master.NextToken)
         {
-            throw Broken("token ahead of its master", $"the next token of {master.Self} is {master.NextToken}, but it has {record}");
+            throw Broken("token ahead of its master", $"{master.Self} would issue {master.NextToken}, but has {record}");
         }
 
         if (record.Parent != default
