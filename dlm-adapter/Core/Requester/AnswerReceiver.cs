@@ -37,6 +37,7 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
 
         // A master without ExactRoutes may refuse one copy of a request and grant the next, so a first grant counts from any
         // member.
+        // A grant from a table that a recovery drops arrives before this member makes its claims: see PhaseBarrier.
         bool isFirstGrant = !local.IsHeld && completion.Status == LockStatus.Granted;
         if (local.State == LocalLockState.Releasing)
         {

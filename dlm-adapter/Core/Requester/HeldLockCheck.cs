@@ -73,11 +73,14 @@ internal sealed class HeldLockCheck(
         {
             OnMissing(FindMissing(master, numbers));
         }
-        else if (view.Abilities.Has(master, Abilities.ExactRoutes))
+        else if (view.Abilities.Has(master, Abilities.ExactRoutes) && MayUseLinkTo(master))
         {
             channel.Send(master, new LockMessageBody.CheckLocks(numbers));
         }
     }
+
+    // A large lock space closes its idle links, and a cut that no request meets costs it no member.
+    private bool MayUseLinkTo(MemberId master) => !view.MeshLimit.IsExceeded || channel.LinkTo(master) is { IsActive: true };
 
     private List<ulong> FindMissing(MemberId owner, IReadOnlyList<ulong> numbers) =>
         [.. numbers.Where(number => !table.TryGetLock(new LockId(owner, number), out _))];

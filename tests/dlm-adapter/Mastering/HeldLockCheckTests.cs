@@ -66,6 +66,30 @@ public sealed class HeldLockCheckTests
         Assert.Empty(Checks());
     }
 
+    [Fact]
+    public void In_a_large_lock_space_a_check_keeps_no_idle_link_in_use()
+    {
+        _space.Options = _space.Options with { MaxMeshMembers = 1 };
+        Array.ForEach<ulong>([1, 2, 3, 4, 5], member => _space.Add(member, (int)member));
+        _space.Started();
+        PassIntervals(2);
+        (ulong master, ulong holder) = _space.Members.SelectMany(one => _space.Members.Select(other => (one, other)))
+            .First(pair => pair.one != pair.other && !HasUsedLink(pair.one, pair.other));
+        _space.Request(master, "r", LockMode.NL);
+        _space.DeliverAll();
+        LockId held = _space.Request(holder, "r", LockMode.EX);
+        PassIntervals(0.5);
+        Assert.True(_space.IsGranted(held));
+        _space.Forget();
+
+        PassIntervals(5);
+
+        Assert.False(HasUsedLink(holder, master));
+    }
+
+    private bool HasUsedLink(ulong one, ulong other) =>
+        _space.Sent.Exists(sent => (sent.From, sent.To) == (one, other) || (sent.From, sent.To) == (other, one));
+
     private void Start(LockSpaceOptions ofAll)
     {
         _space.Options = ofAll with { BatchSize = Batch };
