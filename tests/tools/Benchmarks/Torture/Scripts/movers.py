@@ -49,7 +49,7 @@ def rest(until, held=None):
 
 
 def read(name):
-    with asking(name), LOCKS.lock(name, clusterd.Mode.PR) as held, open(f"../shared/{name}.guard", "w") as guard:
+    with asking(name), LOCKS.lock(name, clusterd.Mode.PR), open(f"../shared/{name}.guard", "w") as guard:
         if not is_alone(guard, fcntl.LOCK_SH):
             record(f"clash {name}")
 
