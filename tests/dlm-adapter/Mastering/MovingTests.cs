@@ -147,14 +147,18 @@ public sealed class MovingTests
         }
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(2, false)]
-    [InlineData(3, false)]
-    public void Beside_a_released_member_only_that_one_gives_trees_away(ulong released, bool moves)
+    [InlineData(1, false, true)]
+    [InlineData(2, false, false)]
+    [InlineData(3, false, false)]
+    [InlineData(3, true, true)]
+    public void Beside_a_released_member_only_that_one_gives_trees_away(ulong released, bool isMutant, bool moves)
     {
         var space = new LockSpaceDriver(MasteringPolicy.Directory);
-        LockSpaceOptions today = space.Options;
+        LockSpaceOptions today =
+            space.Options with { MoveMutations = isMutant ? MoveMutations.MoveBesideReleased : MoveMutations.None };
         LockSpaceOptions former =
             today with { Abilities = Abilities.All & ~Abilities.ExactRoutes, MoveMutations = MoveMutations.MoveBesideReleased };
         foreach (ulong member in (ulong[])[1, 2, 3])

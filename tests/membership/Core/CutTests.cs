@@ -67,6 +67,8 @@ public sealed class CutTests
         Assert.Equal(members, cuts.NodesIn("a").Length);
     }
 
+    [Tier(Tier.Shipped)]
+    [Sample]
     [Theory]
     [InlineData(ToleranceMutations.None, true)]
     [InlineData(ToleranceMutations.BelieveRestOfCut, false)]
