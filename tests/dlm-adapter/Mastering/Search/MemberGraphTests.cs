@@ -7,6 +7,7 @@ namespace Cluster.Locks.Mastering.Tests.Search;
 /// The search takes two states of a member for one if their fingerprints are equal. That is wrong if the fingerprint leaves out a
 /// field that matters, and then a core that has run through its own history differs from the graph.
 /// </summary>
+[Tier(Tier.Default)]
 [CpuBound]
 public sealed class MemberGraphTests
 {
