@@ -80,6 +80,12 @@ internal sealed class OperationSender(
     {
         if (released.Route.IsPaused)
         {
+            // Not in the place of a conversion that it has kept back: it must follow the releases of its sub-locks.
+            while (released.Route.Waiting.Remove(released.Number))
+            {
+                // A cancel has a place of its own.
+            }
+
             released.Route.Waiting.Add(released.Number);
             return false;
         }
