@@ -163,6 +163,50 @@ public sealed class LateMessageTests
         Assert.Equal(1, _space[3].Counters.MasteredLocks);
     }
 
+    [Fact]
+    public void A_sub_lock_that_is_released_in_a_move_writes_its_value_before_its_parent_goes()
+    {
+        string name = _space.NameFor(3);
+        LockId reader = _space.Request(1, "x", LockMode.NL, parent: Lock(1, name, LockMode.NL));
+        LockId parent = Lock(2, name, LockMode.CR);
+        LockId below = _space.Request(2, "x", LockMode.EX, parent: parent);
+        _space.DeliverAll();
+        Move(1, name, to: 3);
+        _space.DeliverAll((from, to) => (from, to) == (1, 2));
+        ValueContents written = ValueContents.Copy([.. Enumerable.Repeat((byte)7, _space.Options.ValueBlockSize)]);
+
+        _space.Convert(parent, LockMode.PR);
+        _space.Cancel(parent);
+        _space.Unlock(below, LockFlags.ValBlk, written);
+        _space.Unlock(parent);
+        Settle();
+
+        _space.Convert(reader, LockMode.PR, LockFlags.ValBlk);
+        Settle();
+        Assert.Equal(written.Span, _space[1].ValueOf(reader, out _).Span);
+    }
+
+    [Fact]
+    public void A_conversion_that_a_new_master_reports_as_demoted_brings_the_value_block()
+    {
+        string name = _space.NameFor(3);
+        ValueContents written = ValueContents.Copy([.. Enumerable.Repeat((byte)7, _space.Options.ValueBlockSize)]);
+        Lock(1, name, LockMode.NL);
+        _space.Unlock(Lock(1, name, LockMode.EX), LockFlags.ValBlk, written);
+        LockId converts = Lock(2, name, LockMode.PR);
+        LockId vouches = _space.Request(3, name, LockMode.PR, LockFlags.ValBlk);
+        _space.DeliverAll();
+        _space.Convert(converts, LockMode.CW, LockFlags.ValBlk);
+
+        Restart(1, successor: 4);
+        _space.Unlock(vouches);
+        Settle();
+
+        Assert.Contains(_space.Completions, each => each is { Mode: LockMode.CW, Demoted: true });
+        Assert.Equal(written.Span, _space[2].ValueOf(converts, out bool isValid).Span);
+        Assert.True(isValid);
+    }
+
     [Tier(Tier.Shipped)]
     [Sample]
     [Theory]

@@ -93,6 +93,13 @@ public sealed partial class LockTable
     private LockCompletion WithValue(LockCompletion completion, TableResource resource, LockMode? before)
     {
         ValueTransfer transfer = ValueBlockRules.OnGrant(before, completion.Mode);
+
+        // A demoted holder can't rely on its copy, also where a new master has given it its former mode back.
+        if (completion.Demoted && transfer == ValueTransfer.None)
+        {
+            transfer = ValueTransfer.Returned;
+        }
+
         return completion with
         {
             ValueNotValid = resource.ValueNotValid,

@@ -208,6 +208,11 @@ internal sealed partial class ReferenceTable(int maxDepth)
         granted.HasValue = granted.Has(ValBlk);
         granted.Told.Clear();
         char transfer = granted.HasValue ? ReferenceRules.ValueOn(before, mode) : '-';
+        if (granted is { HasValue: true, IsDemoted: true } && transfer == '-')
+        {
+            transfer = 'R';
+        }
+
         Outcomes.Add((on.Path, new ReferenceOutcome(granted.Id, granted.Operation, LockStatus.Granted, mode, granted.IsDemoted)
         {
             AltMode = mode != granted.Wanted,
