@@ -127,8 +127,11 @@ public static class FeatureLevels
     /// <summary>An unfencing outlasts a harmless change of its device, and a cut is not recorded as a power-on.</summary>
     public const uint Fabrics = Rollback;
 
+    /// <summary>All that came with release 0.10.0.</summary>
+    public const uint Rules = 14;
+
     /// <summary>The highest level that this build understands.</summary>
-    public const uint Understood = Rollback;
+    public const uint Understood = Rules;
 
     /// <summary>What every release understands. A new cluster goes there before its first lease, and waits for no node.</summary>
     public const uint Baseline = Renewal;
