@@ -18,6 +18,15 @@ internal static class SeedRun
     /// <summary>From here on, the nodes exchange receipts, by which they recognise a rolled-back disk.</summary>
     public const ulong FirstWithReceipts = 800_000_000;
 
+    /// <summary>From here on, for as many seeds again, and likewise in each later range, the fence devices are slow.</summary>
+    public const ulong FirstWithSlowDevices = 1_000_000_000_000;
+
+    public static bool HasSlowDevices(ulong seed) => seed % FirstWithTolerance / FirstWithSlowDevices == 1;
+
+    /// <summary>The seed itself if it has slow devices, or else the one of that number among those that do.</summary>
+    public static ulong WithSlowDevices(ulong seed) =>
+        seed - (seed % FirstWithTolerance) + FirstWithSlowDevices + (seed % FirstWithSlowDevices);
+
     /// <summary>Also among the seeds with a tolerance, real locks or sessions. The first rough ones hunt mutants.</summary>
     public static bool HasReceipts(ulong seed) =>
         seed % FirstWithTolerance is (>= FirstWithReceipts and < RaftPlan.FirstRoughSeed) or >= RaftPlan.FirstRoughSeed + 4000;

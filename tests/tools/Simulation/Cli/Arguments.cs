@@ -10,8 +10,8 @@ internal sealed record Arguments
         """
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
                              [--locks] [--tolerance] [--sessions] [--record] [--every N] [--check-determinism all|sample|none]
-                             [--trace] [--list-mutants]
-               ./cluster sim --matrix [--cells PATTERN] [--sample N] [--minutes M] [--seed S] [--jobs J] [--trace]
+                             [--slow-devices] [--trace] [--list-mutants]
+               ./cluster sim --matrix [--cells PATTERN] [--sample N] [--minutes M] [--seed S] [--jobs J] [--slow-devices] [--trace]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
           --minutes M            run seeds for so long instead; without --from they begin at a random number
@@ -20,6 +20,7 @@ internal sealed record Arguments
           --locks                run the real lock core in whole clusters: count the seeds from 10000000000000
           --tolerance            run whole clusters with a tolerance: add 5000000000000 to the seeds
           --sessions             run both, with clients that outlive their lock server: count from 25000000000000
+          --slow-devices         fence devices take time, refuse and fall silent: add 1000000000000 to the seeds
           --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
           --jobs J               how many seeds run at once (default: one per CPU)
           --mutant NAME          run with this mutant, a deliberate bug; success means that it is caught
@@ -51,6 +52,9 @@ internal sealed record Arguments
     /// <summary>Whether seeds count from <see cref="SeedRun.FirstWithSessions"/>.</summary>
     public bool Sessions { get; init; }
 
+    /// <summary>Whether seeds count from <see cref="SeedRun.FirstWithSlowDevices"/>.</summary>
+    public bool SlowDevices { get; init; }
+
     public ulong Stride { get; init; } = 1;
 
     public int Jobs { get; init; } = Environment.ProcessorCount;
@@ -80,7 +84,7 @@ internal sealed record Arguments
     public bool Help { get; init; }
 
     /// <summary>The first seed.</summary>
-    public ulong From => First ?? 1;
+    public ulong From => SlowDevices ? SeedRun.WithSlowDevices(First ?? 1) : First ?? 1;
 
     /// <summary>How many seeds at most.</summary>
     public int SeedCount => Seeds ?? (Minutes is not null ? int.MaxValue : Mutants || Mutant != Mutant.None ? 2_000 : 200);
@@ -106,6 +110,7 @@ internal sealed record Arguments
                 "--locks" => parsed with { Locks = true },
                 "--tolerance" => parsed with { Tolerance = true },
                 "--sessions" => parsed with { Sessions = true },
+                "--slow-devices" => parsed with { SlowDevices = true },
                 "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
                 "--matrix" => parsed with { Matrix = true },
@@ -123,7 +128,8 @@ internal sealed record Arguments
             throw new FormatException("--cells and --sample choose from the matrix: add --matrix");
         }
 
-        string[] ofMatrix = ["--matrix", "--cells", "--sample", "--minutes", "--seed", "--jobs", "--trace", "--help", "-h"];
+        string[] ofMatrix =
+            ["--matrix", "--cells", "--sample", "--minutes", "--seed", "--jobs", "--slow-devices", "--trace", "--help", "-h"];
         if (parsed.Matrix && args.Except(ofMatrix).FirstOrDefault(each => each.StartsWith('-')) is { } foreign)
         {
             throw new FormatException($"{foreign} can't be used with --matrix: leave it out");
@@ -149,9 +155,9 @@ internal sealed record Arguments
             throw new FormatException("--record needs --mutants or --mutant, and excludes --minutes and --trace");
         }
 
-        if ((parsed.Locks || parsed.Tolerance || parsed.Sessions) && (parsed.Mutants || parsed.Record))
+        if ((parsed.Locks || parsed.Tolerance || parsed.Sessions || parsed.SlowDevices) && (parsed.Mutants || parsed.Record))
         {
-            string flag = parsed.Locks ? "--locks" : parsed.Tolerance ? "--tolerance" : "--sessions";
+            string flag = args.First(each => each is "--locks" or "--tolerance" or "--sessions" or "--slow-devices");
             throw new FormatException($"{flag} can't be used with --mutants or --record, which use recorded seeds: leave it out");
         }
 

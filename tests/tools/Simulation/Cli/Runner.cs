@@ -19,6 +19,7 @@ internal sealed class Runner(Arguments arguments, TextWriter output)
         ulong first = arguments.Minutes is not null && arguments.First is null
             ? (ulong)Random.Shared.NextInt64(1, 1_000_000_000_000)
             : arguments.From;
+        first = arguments.SlowDevices ? SeedRun.WithSlowDevices(first) : first;
         first = arguments.Sessions ? SeedRun.WithSessions(first) : first;
         first = arguments.Locks ? SeedRun.WithLocks(first) : first;
         first = arguments.Tolerance ? SeedRun.WithTolerance(first) : first;

@@ -35,6 +35,10 @@ internal sealed partial class Machine : Host
         bool two = world.Plan.Devices.HasTwoSupplies;
         IEnumerable<Bmc> first = two ? [new Bmc($"{Name}-a", 1, 0), new Bmc($"{Name}-b", 1, 1)] : [new Bmc($"{Name}-1", 1, null) { CutsOff = world.Plan.Devices.CutsOff }];
         Bmcs = [.. first, .. Enumerable.Range(2, world.Plan.FencingLevels - 1).Select(level => new Bmc($"{Name}-{level}", level, null))];
+        foreach (Bmc bmc in Bmcs.Where(_ => world.Plan.HasSlowDevices))
+        {
+            bmc.Habits = new BmcHabits(world, world.Stream($"habits of {bmc.Name}"));
+        }
     }
 
     /// <summary>What resets the machine when nobody pets it; null for none.</summary>

@@ -29,7 +29,7 @@ internal sealed class Prober(World world, Daemon daemon, RandomStream random)
         BmcFault.Unreachable or BmcFault.Mute => "unreachable",
         BmcFault.WrongPassword => "authentication",
         BmcFault.WrongHost => "wrong-target",
-        _ when device.IsCutFrom(daemon) => "unreachable",
+        _ when device.IsCutFrom(daemon) || device.Bmc.Habits is { IsSilent: true } => "unreachable",
         _ => IdentityCheck.FindsOtherMachine(device, daemon) ? "wrong-target" : "",
     };
 

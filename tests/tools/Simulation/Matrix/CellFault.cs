@@ -17,6 +17,11 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
     // Within the tolerance, beyond it, and the longest.
     private readonly int _slowSeconds = world.Stream("span of the slow link").Pick([4, 20, 60]);
 
+    // With slow devices, half of the cuts are a switch that reboots for so many seconds. The BMCs' ports are back first.
+    private readonly int? _rebootSeconds = world.Plan.HasSlowDevices && cell.Fault == FaultKind.Cut
+        ? world.Stream("reboot of the switch").Pick<int?>([null, null, null, 25, 45, 70])
+        : null;
+
     // Null for a fault that neither a boot nor a new process ends.
     private Func<bool>? _hasEffect;
     private long _endsAt;
@@ -37,7 +42,7 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
         FaultKind.DaemonDeath or FaultKind.LockdDeath or FaultKind.SupervisorDeath => 1,
         FaultKind.Pause or FaultKind.Blackout => 4,
         FaultKind.SlowLockLink => _slowSeconds,
-        _ => 20,
+        _ => _rebootSeconds ?? 20,
     });
 
     public void Strike()
@@ -66,6 +71,7 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
                 CutSet cut = new([.. others.Select(each => each.Number)], [target.Number]);
                 cut.Apply(world.Network, cell.Fault == FaultKind.Cut);
                 world.After(Span, () => cut.Undo(world.Network, cell.Fault == FaultKind.Cut));
+                SilenceDevices(cell.Shape == Shape.Two ? world.Machines : [target]);
                 break;
             case FaultKind.BlockedLockPort:
                 Array.ForEach(others, other => world.LockLinks.Cut(other, target, Span));
@@ -84,6 +90,21 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
             default:
                 StrikeProcess();
                 break;
+        }
+    }
+
+    private void SilenceDevices(IReadOnlyList<Machine> behindSwitch)
+    {
+        if (_rebootSeconds is not { } seconds)
+        {
+            return;
+        }
+
+        long span = SimTime.Seconds(seconds - world.Stream("ports of the devices").Between(1, 10));
+        world.Trace.Line(target.Number, $"the BMCs behind its switch are silent for {SimTime.Text(span)}");
+        foreach (Machine machine in behindSwitch)
+        {
+            machine.Bmcs[0].Habits!.FallSilent(span);
         }
     }
 

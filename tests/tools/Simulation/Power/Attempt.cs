@@ -1,6 +1,7 @@
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Power;
 
@@ -24,6 +25,10 @@ internal sealed class Attempt(FenceOrder order, Daemon executor, Machine target,
     /// <summary>Whether the target has booted since the order, and the executor still runs but is no member.</summary>
     public bool OutlivesTargetAtNonMember =>
         Target.Boot != _targetBoot && Executor.Alive && Executor.Core.Incarnation == Incarnation.None;
+
+    /// <summary>What remains of its deadline, in true time, even on the fastest clock.</summary>
+    public long TimeLeft =>
+        (long)(Math.Max(0, SimTime.Of(Order.Deadline - (Executor.Machine.Clock.Now - StartedAt))) / SimClock.FastestRate);
 
     /// <summary>How many switches have not answered.</summary>
     public int Waiting { get; set; }

@@ -66,6 +66,9 @@ internal sealed class Bmc(string name, int level, int? supply)
 
     public BmcFault Fault { get; set; }
 
+    /// <summary>Null if it answers and acts within milliseconds.</summary>
+    public BmcHabits? Habits { get; set; }
+
     /// <summary>Asked about a suspect node, it can't tell a paused machine from one that is off.</summary>
     public bool ReportsPausedAsOff { get; set; }
 

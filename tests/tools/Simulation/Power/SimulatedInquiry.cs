@@ -33,7 +33,8 @@ internal sealed class SimulatedInquiry(World world)
                 _reportedOff.Add((incarnation, question.Level));
             }
 
-            bool isSlow = devices.Exists(device => device.Bmc.Fault is BmcFault.Slow or BmcFault.Mute or BmcFault.Unreachable);
+            bool isSlow = devices.Exists(device => device.Bmc
+                is { Fault: BmcFault.Slow or BmcFault.Mute or BmcFault.Unreachable } or { Habits.IsSilent: true });
             world.After(
                 isSlow ? _random.Ms(300, 1.3 * question.Deadline.TotalMilliseconds) : _random.LogMs(1, 20),
                 () => asker.Input(now => asker.Core.PowerAnswered(question.Id, answers, now)));

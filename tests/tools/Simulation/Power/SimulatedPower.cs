@@ -87,6 +87,11 @@ internal sealed class SimulatedPower(World world)
             }
             else
             {
+                if (device.Bmc.Habits is { Apply: true } habits)
+                {
+                    habits.Approached();
+                }
+
                 Begin(attempt, device.Bmc, _random.LogMs(1, 30));
             }
         }
@@ -110,9 +115,12 @@ internal sealed class SimulatedPower(World world)
         }
 
         long deadline = SimTime.Of(attempt.Order.Deadline);
-        if (world.Plan.Devices.SharesLinks && !IsReached(attempt, bmc))
+        bool isSilent = bmc.Habits is { IsSilent: true };
+        bool isTooLate = bmc.Habits is not null && attempt.TimeLeft == 0;
+        if (isSilent || isTooLate || (world.Plan.Devices.SharesLinks && !IsReached(attempt, bmc)))
         {
-            if (attempt.Executor.Machine.Clock.Now - attempt.StartedAt < attempt.Order.Deadline)
+            if (attempt.Executor.Machine.Clock.Now - attempt.StartedAt < attempt.Order.Deadline
+                && !(isSilent && bmc.Habits!.HasImpatientAgent))
             {
                 Begin(attempt, bmc, _random.LogMs(50, 1_000));
             }
@@ -183,6 +191,15 @@ internal sealed class SimulatedPower(World world)
             case BmcFault.Mute:
                 Act(attempt, bmc, _random.LogMs(2, 60), deadline, isHeard: false);
                 break;
+            case BmcFault.None when bmc.Habits?.Refuses(attempt.Order.Action) == true:
+                world.Trace.Line(attempt.Target.Number, $"{bmc.Name} refuses the order");
+                Answer(attempt, _random.LogMs(1, 30), "device");
+                break;
+            case BmcFault.None when bmc.Habits is { Apply: true } habits:
+                long takes = habits.Takes(attempt.Order.Action, attempt.TimeLeft);
+                world.Trace.Line(attempt.Target.Number, $"{bmc.Name} accepts the order, which takes {SimTime.Text(takes)}");
+                Act(attempt, bmc, takes, deadline, isHeard: true);
+                break;
             default:
                 Act(attempt, bmc, _random.LogMs(2, 60), deadline, isHeard: true);
                 break;
@@ -249,6 +266,11 @@ internal sealed class SimulatedPower(World world)
                 reached.SwitchOn(bmc, why);
             }
 
+            if (bmc.Habits is { Apply: true } habits)
+            {
+                habits.Switched(attempt.Order.Action);
+            }
+
             if (isHeard && after <= deadline)
             {
                 ReadBack(attempt, bmc, _random.LogMs(1, 20));
@@ -262,6 +284,20 @@ internal sealed class SimulatedPower(World world)
 
     private void ReadBack(Attempt attempt, Bmc bmc, long after) => world.After(after, () =>
     {
+        if (bmc.Habits is { IsSilent: true })
+        {
+            if (attempt.TimeLeft > 0 && attempt.Executor.Alive)
+            {
+                ReadBack(attempt, bmc, _random.LogMs(50, 500));
+            }
+            else
+            {
+                Answer(attempt, 0, "timed-out");
+            }
+
+            return;
+        }
+
         bool on = attempt.DeviceOf(bmc).ReadsOn();
         bool off = attempt.Order.Action == AttemptAction.SwitchOff;
 

@@ -11,10 +11,13 @@ internal sealed partial class SeedPlan
     /// <summary>Multiples of this resume their incarnations, and get none of the oddities that seed numbers choose.</summary>
     private const ulong PlainSeeds = 4 * 13;
 
+    private readonly bool _isSlowCell;
+
     /// <summary>The product's defaults, except for slower heartbeats, which are most of a cell's cost.</summary>
     public SeedPlan(Cell cell, ulong seed)
     {
         Cell = cell;
+        _isSlowCell = SeedRun.HasSlowDevices(seed);
         ulong first = ((SeedRun.FirstWithSessions + SeedRun.FirstWithReceipts) / PlainSeeds) + 1;
         Seed = PlainSeeds * (first + (cell.Hash(seed) >> 44));
         Class = SeedClass.MemberSwarm;

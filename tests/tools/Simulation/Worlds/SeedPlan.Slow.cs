@@ -2,9 +2,14 @@ using Cluster.Tests.Support.Matrix;
 
 namespace Cluster.Simulation.Worlds;
 
-/// <content>The worlds with slow links. They are chosen by seed number, so that other worlds keep their draws.</content>
+/// <content>The worlds with slow links or devices. They are chosen by seed number, so that others keep their draws.</content>
 internal sealed partial class SeedPlan
 {
+    /// <summary>Its switches have <see cref="Power.BmcHabits"/>. The stories that time a failover need quick ones.</summary>
+    public bool HasSlowDevices => Cell is not null ? _isSlowCell : SeedRun.HasSlowDevices(Seed) && Mishap == Mishap.None
+        && Class is SeedClass.Swarm or SeedClass.MemberSwarm or SeedClass.Shifts or SeedClass.ColdStarts
+            or SeedClass.TwoNodes or SeedClass.Standoffs;
+
     /// <summary>Slow lock links and restarts of lock managers are its only faults, so that the lock spaces mostly work.</summary>
     public bool HasOnlySlowLockLinks => Cell is null && HasLocks && Seed % 8 == 6;
 
