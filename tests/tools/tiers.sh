@@ -29,7 +29,7 @@ phase() {
 install_for() {
   need openipmi ipmitool fence-agents cluster-glue redfishtool prometheus prometheus-alertmanager procps postgresql-15 \
     iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client python3 mypy \
-    pcs pacemaker-cli-utils resource-agents psmisc e2fsprogs systemd
+    pcs pacemaker-cli-utils resource-agents psmisc e2fsprogs btrfs-progs systemd
   command -v npm >/dev/null || need nodejs npm
   need_conda helm kubernetes-helm=4
   need_conda actionlint actionlint

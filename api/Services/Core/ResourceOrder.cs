@@ -18,6 +18,9 @@ public sealed record ResourceOrder(string Service, ResourceSpec Resource, Resour
     /// <summary>Whether this node neither holds the service nor may run it. A name may mean something else here.</summary>
     public bool IsForeign { get; init; }
 
+    /// <summary>Whether this node does not hold the service, so that no supervisor can have left it running here.</summary>
+    public bool IsStandby { get; init; }
+
     /// <summary>This node's name in the cluster; null if it is not known.</summary>
     public string? Node { get; init; }
 }

@@ -129,6 +129,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             {
                 Node = here.Host.Name,
                 Earlier = [.. spec.Resources.Take(step.Index)],
+                IsStandby = !holds,
                 IsForeign = !holds && !ServicePlacement.Allows(service, here.Host.Name),
             };
             _action = (step.Index, order);

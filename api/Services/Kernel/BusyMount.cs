@@ -4,80 +4,105 @@ using Microsoft.Win32.SafeHandles;
 namespace Cluster.Api.Cli.Supervision;
 
 /// <summary>
-/// The host's mounts that the agent Filesystem has failed to unmount. The agent sleeps after it has killed their users, which
-/// lets new ones in. This covers a mount with an empty one while its users end. It never detaches the mount itself: nothing would
-/// tell when a network file system is released, and the agent would call one stopped that stays busy.
+/// Unmounts a resource on the host. New users can come faster than they are killed, so with SIGKILL it covers a mount with an
+/// empty one while they end. It never detaches the mount itself: nothing would tell when a network file system is released.
 /// </summary>
-internal sealed class BusyMount(string directory, bool isBind, MountCover cover, ResourcePrograms programs) : IFootprint
+internal sealed class BusyMount(MountOwner owner, IReadOnlyDictionary<string, string> parameters, MountCover cover) : IFootprint
 {
     private const int MaxPolls = 20;
+    private const int MaxLayers = 16;
 
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(50);
 
-    public string Identity => directory;
+    private readonly HashSet<LocalProcess> _terminated = [];
 
-    /// <summary>Null if nothing is mounted, or if the agent may not end the users either.</summary>
-    public static BusyMount? Of(IReadOnlyDictionary<string, string> parameters, MountCover cover, ResourcePrograms programs) =>
-        MountFootprint.MayForce(parameters)
-        && MountFootprint.DirectoryOf(parameters) is { Length: > 1 } folder
-        && MountEntry.ReadOwn().Any(mount => mount.Point == folder)
-            ? new BusyMount(folder, MountFootprint.IsBind(parameters), cover, programs)
-            : null;
+    public string Identity => owner.Directory;
 
     public Leftover? Find(int signal)
     {
-        MountEntry[] table = MountEntry.ReadOwn();
-        if (Array.FindLast(table, mount => mount.Point == directory) is not { } main)
+        for (int layer = 0; layer < MaxLayers; layer++)
         {
-            return null;
+            MountEntry[] table = MountEntry.ReadOwn();
+            if (owner.Find(table) is not { } main)
+            {
+                return null;
+            }
+
+            if (signal == 0)
+            {
+                break;
+            }
+
+            var tree = new MountTree(table, main, MountFootprint.IsExclusive(parameters));
+
+            // Otherwise the unmount of what is below a bind mount would spread to its source.
+            tree.Parts.FindAll(tree.HasChildren).ForEach(part => Isolate(part, tree));
+            if (tree.Parts.Find(part => IsOnTop(part) && !TryUnmount(part, tree)) is { } busy)
+            {
+                tree.DropBefore(busy);
+                return Vacate(busy, tree, signal);
+            }
         }
 
-        // The agent's choice and order: what is below the folder, the disk's bind mounts, and the folder.
-        bool ownsDisk = !isBind && main.Root == "/" && DiskOf(main) is not null;
-        MountEntry[] own = Array.FindAll(table, mount => mount.IsWithin(directory) || (ownsDisk && mount.Device == main.Device));
-        MountEntry next = own.OrderBy(mount => mount.Point != directory)
-            .ThenBy(mount => mount.IsWithin(directory))
-            .ThenBy(mount => mount.Point.Length)
-            .Last();
-        if (signal == 0)
-        {
-            return new Leftover($"{next.Point} is still mounted");
-        }
-
-        // A file system that stays mounted elsewhere, such as the source of a bind mount, keeps the users that it has there.
-        bool isWhole = table.Except(own).All(mount => mount.Device != next.Device);
-        return TryUnmount(next) ? new Leftover($"unmounted {next.Point}", IsEnding: true) : Vacate(next, isWhole, signal);
+        return new Leftover($"{owner.Directory} is still mounted", IsEnding: true);
     }
 
-    private static bool TryUnmount(MountEntry mount) => Libc.umount2(mount.Point, Libc.UMOUNT_NOFOLLOW) == 0;
+    // Its path leads to another mount if it has gone along with an earlier part, or is hidden.
+    private static bool IsOnTop(MountEntry part) => MountEntry.IdAt(part.Point) is not { } id ? MayBeAt(part) : id == part.Id;
 
-    private static List<LocalProcess> UsersOf(MountEntry mount, MountedDevice? disk) => LocalProcess.All()
-        .FindAll(process => disk?.IsUsedBy(process, [mount.Id]) ?? MountedDevice.HasFileOn(process, mount.Id));
+    // A file system that has failed may refuse to look up its folders.
+    private static bool MayBeAt(MountEntry part) => Array.Exists(MountEntry.ReadOwn(), mount => mount == part);
 
-    private MountedDevice? DiskOf(MountEntry mount) =>
-        MountedDevice.Named(mount.Source, programs) is { } disk && disk.Backs(mount) ? disk : null;
+    private static bool Isolate(MountEntry part, MountTree tree) =>
+        !tree.Shares(part) || (IsOnTop(part) && Libc.mount(null, part.Point, null, Libc.MS_PRIVATE, null) == 0);
 
-    private Leftover Vacate(MountEntry mount, bool isWhole, int signal)
+    /// <summary>Force aborts the requests to a server that is gone, but those of the file system's other mounts too.</summary>
+    private static bool TryUnmount(MountEntry part, MountTree tree)
     {
-        MountedDevice? disk = isWhole ? DiskOf(mount) : null;
-        if (UsersOf(mount, disk).Find(user => user.IsVital) is { } vital)
+        bool forces = part.Type is "nfs" or "nfs4" or "cifs" or "smb3" && !tree.Shares(part);
+        return Libc.umount2(part.Point, Libc.UMOUNT_NOFOLLOW | (forces ? Libc.MNT_FORCE : 0)) == 0;
+    }
+
+    private Leftover Vacate(MountEntry busy, MountTree tree, int signal)
+    {
+        List<LocalProcess> users = tree.Users();
+        string text = users.Count > 0
+            ? $"{busy.Point} is still used by {LocalProcess.Describe(users)}"
+            : $"{busy.Point} is busy, but no process was found to use it";
+        if (users.Find(user => user.IsVital) is { } vital)
         {
-            return new Leftover($"{mount.Point} is used by {vital}, which must end first");
+            return new Leftover($"{busy.Point} is used by {vital}, which must end first", IsEnding: true);
         }
 
-        // The cover must not spread to mounts that stay.
-        if ((!isWhole && Libc.mount(null, mount.Point, null, Libc.MS_PRIVATE, null) != 0) || !cover.TryPlace(mount.Point))
+        if (!MountFootprint.MayForce(parameters))
         {
-            return new Leftover($"{mount.Point} is busy, and can't be closed to new users");
+            return new Leftover($"{text}, and 'force_unmount' is off", IsEnding: true);
         }
 
-        // While this is open, the kernel spends no time on freeing the cover between its removal and the unmount.
-        using var handle = new SafeFileHandle(Libc.open(mount.Point, Libc.O_PATH | Libc.O_CLOEXEC), ownsHandle: true);
-        List<LocalProcess> users;
+        if (signal == Libc.SIGKILL)
+        {
+            Kill(busy, tree);
+        }
+        else
+        {
+            // No cover yet: a program may need its files to end well.
+            users.FindAll(_terminated.Add).ForEach(user => user.Signal(signal));
+        }
+
+        string sent = users.Count == 0 ? "" : $"; sending {(signal == Libc.SIGKILL ? "SIGKILL" : "SIGTERM")}";
+        return new Leftover(text + sent, IsEnding: true);
+    }
+
+    private void Kill(MountEntry busy, MountTree tree)
+    {
+        // The cover must not spread to mounts that stay. While it is open, the kernel spends no time on freeing it between its
+        // removal and the unmount.
+        bool isCovered = Isolate(busy, tree) && cover.TryPlace(busy.Point);
+        using var handle = new SafeFileHandle(isCovered ? Libc.open(busy.Point, Libc.O_PATH | Libc.O_CLOEXEC) : -1, isCovered);
         try
         {
-            users = UsersOf(mount, disk);
-            users.ForEach(user => user.Signal(signal));
+            List<LocalProcess> users = tree.Users();
+            users.ForEach(user => user.Signal(Libc.SIGKILL));
             for (int poll = 0; poll < MaxPolls && users.Exists(user => user.IsRunning); poll++)
             {
                 Thread.Sleep(s_poll);
@@ -86,13 +111,9 @@ internal sealed class BusyMount(string directory, bool isBind, MountCover cover,
         finally
         {
             // Its copies go with it. Nothing slow may come between this and the unmount.
-            Array.ForEach(Array.FindAll(cover.FindAll(), each => each.Point == mount.Point), MountCover.Remove);
+            Array.ForEach(Array.FindAll(cover.FindAll(), each => each.Point == busy.Point), MountCover.Remove);
         }
 
-        bool isUnmounted = TryUnmount(mount);
-        string name = signal == Libc.SIGKILL ? "SIGKILL" : "SIGTERM";
-        return users.Count > 0
-            ? new Leftover($"{mount.Point} was still used by {LocalProcess.Describe(users)}; sent {name}", IsEnding: true)
-            : new Leftover($"{mount.Point} was busy, but no process was found to use it", IsEnding: isUnmounted);
+        _ = TryUnmount(busy, tree);
     }
 }

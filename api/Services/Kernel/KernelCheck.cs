@@ -17,7 +17,6 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
     /// <summary>A scan by udev or LVM may claim a device for a moment.</summary>
     private static readonly TimeSpan s_moment = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan s_unmountTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<string, Task<string?>> _searches = new();
@@ -43,54 +42,18 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
     public Task ClearAsync(ResourceOrder order, TimeSpan left) =>
         RunAsync(order, left > s_moment ? left : s_moment, removes: true);
 
-    /// <summary>
-    /// Helps a stop of Filesystem that takes long. A container that follows the host's mounts can keep the host's mount busy, and
-    /// the agent's fuser(1) misses a user that sees the files under another path.
-    /// </summary>
-    public async Task AssistAsync(ResourceOrder order, Task stop)
+    /// <summary>Keeps the kernel from removing more than the stop does.</summary>
+    public static void PrepareStop(ResourceSpec resource)
     {
-        if (IsMount(order.Resource) && await Task.WhenAny(stop, Task.Delay(s_moment)).ConfigureAwait(false) != stop)
+        if (SharedResources.AddressOf(resource) is not null)
         {
-            await ClearAsync(order, ResourcePrograms.TimeoutOf(order) - s_moment).ConfigureAwait(false);
+            AddressFootprint.Of(resource.Parameters!)?.SpareNeighbours();
         }
     }
 
-    /// <summary>
-    /// Unmounts what a stop of Filesystem has failed to. The agent must have ended: on a folder that is no longer mounted, it
-    /// would kill the users of the parent file system.
-    /// </summary>
-    /// <returns>Whether the folder was mounted, and no longer is.</returns>
-    public async Task<bool> UnmountAsync(ResourceOrder order)
-    {
-        return await RunAsync(order, s_unmountTime, Unmount).ConfigureAwait(false) is null;
-
-        string? Unmount()
-        {
-            if (order.Resource.Parameters is not { } parameters
-                || BusyMount.Of(parameters, new MountCover(order.Service), programs) is not { } mount)
-            {
-                return "there is nothing that may be unmounted";
-            }
-
-            // The try that uses up the time may be the one that succeeds.
-            _ = Await(order, mount, s_unmountTime, removes: true);
-            return mount.Find(0)?.Text;
-        }
-    }
-
-    /// <summary>Removes the covers that an interrupted <see cref="UnmountAsync"/> has left. Null, or why one remains.</summary>
-    public async Task<string?> UncoverAsync(ResourceOrder order)
-    {
-        var cover = new MountCover(order.Service);
-        return IsMount(order.Resource) && cover.FindAll().Length > 0
-            ? await RunAsync(order, s_moment, cover.RemoveAll).ConfigureAwait(false)
-            : null;
-    }
-
-    private Task<string?> RunAsync(ResourceOrder order, TimeSpan time, bool removes) =>
-        RunAsync(order, time, () => Search(order, time, removes));
-
-    private async Task<string?> RunAsync(ResourceOrder order, TimeSpan time, Func<string?> work)
+    /// <summary>Runs what may block on a thread of its own, and waits this long for it.</summary>
+    /// <returns>Its result, or why there is none.</returns>
+    public async Task<string?> RunAsync(ResourceOrder order, TimeSpan time, Func<string?> work)
     {
         try
         {
@@ -105,13 +68,16 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
                 CancellationToken.None,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default);
-            return await search.WaitAsync(time + s_answerTimeout).ConfigureAwait(false);
+            return await search.WaitAsync(time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
             return "the kernel does not answer whether it is stopped; check this node's storage";
         }
     }
+
+    private Task<string?> RunAsync(ResourceOrder order, TimeSpan time, bool removes) =>
+        RunAsync(order, time + s_answerTimeout, () => Search(order, time, removes));
 
     private static string? Attempt(Func<string?> work)
     {
@@ -131,16 +97,19 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
         return FootprintOf(order.Resource, order.IsForeign) is { } footprint
             && order.Earlier.All(earlier => earlier.Agent != order.Resource.Agent
                 || FootprintOf(earlier, order.IsForeign)?.Identity != footprint.Identity)
-            ? Await(order, footprint, time, removes)
+            ? Await(order, footprint, time, removes ? time / 2 : null)
             : null;
     }
 
-    private string? Await(ResourceOrder order, IFootprint footprint, TimeSpan time, bool removes)
+    /// <summary>Waits for a footprint to go. It sends SIGTERM until <paramref name="killAfter"/>, and nothing without.</summary>
+    /// <returns>Null, or what remains.</returns>
+    public string? Await(ResourceOrder order, IFootprint footprint, TimeSpan time, TimeSpan? killAfter)
     {
         MonotonicTime start = BootTime.Now;
         MonotonicTime endingAt = start;
         string? logged = null;
-        while (footprint.Find(!removes ? 0 : BootTime.Now - start < time / 2 ? Libc.SIGTERM : Libc.SIGKILL) is { } leftover)
+        while (footprint.Find(killAfter is null ? 0 : BootTime.Now - start < killAfter ? Libc.SIGTERM : Libc.SIGKILL)
+            is { } leftover)
         {
             if (leftover.Text != logged)
             {

@@ -20,8 +20,11 @@ internal sealed class MountCover(string service)
     /// <summary>Null, or what remains.</summary>
     public string? RemoveAll()
     {
-        Array.ForEach(FindAll(), Remove);
-        return FindAll() is [var left, ..] ? $"an interrupted stop has left an empty tmpfs on {left.Point}; unmount it" : null;
+        MountEntry[] covers = FindAll();
+        Array.ForEach(covers, Remove);
+        return covers.Length > 0 && FindAll() is [var left, ..]
+            ? $"an interrupted stop has left an empty tmpfs on {left.Point}; unmount it"
+            : null;
     }
 
     /// <summary>Goes by a descriptor, so that it can't detach another mount that the path leads to by now.</summary>
@@ -29,8 +32,7 @@ internal sealed class MountCover(string service)
     {
         int descriptor = Libc.open(cover.Point, Libc.O_PATH | Libc.O_CLOEXEC);
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        string facts = BestEffort.ReadText($"/proc/self/fdinfo/{descriptor}") ?? "";
-        if (facts.Contains($"mnt_id:\t{cover.Id}\n", StringComparison.Ordinal))
+        if (MountEntry.IdOf(descriptor) == cover.Id)
         {
             _ = Libc.umount2($"/proc/self/fd/{descriptor}", Libc.MNT_DETACH);
         }

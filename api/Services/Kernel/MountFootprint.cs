@@ -5,7 +5,8 @@ namespace Cluster.Api.Cli.Supervision;
 
 /// <summary>
 /// A file system on a block device, in any mount namespace or in none. The agent Filesystem sees only the host's mounts. This
-/// does elsewhere what the agent does there: it ends the users, and unmounts. A mere copy of a mount makes no process a user.
+/// does elsewhere what <see cref="BusyMount"/> does there: it ends the users, and unmounts. A mere copy of a mount makes no
+/// process a user.
 /// </summary>
 internal sealed class MountFootprint(MountedDevice device, string directory, bool mayForce) : IFootprint
 {
@@ -20,9 +21,7 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
     public static MountFootprint? Of(IReadOnlyDictionary<string, string> parameters, bool isForeign, ResourcePrograms programs)
     {
         string name = parameters.GetValueOrDefault("device", "");
-        bool isExempt = s_exempt.Contains(parameters.GetValueOrDefault("fstype", ""))
-            || IsBind(parameters)
-            || (isForeign && !MountedDevice.IsWorldwide(name));
+        bool isExempt = !IsExclusive(parameters) || (isForeign && !MountedDevice.IsWorldwide(name));
         return !isExempt && MountedDevice.Named(name, programs) is { } found
             ? new MountFootprint(found, DirectoryOf(parameters), MayForce(parameters))
             : null;
@@ -31,9 +30,16 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
     public static bool IsBind(IReadOnlyDictionary<string, string> parameters) =>
         parameters.GetValueOrDefault("options", "").Split(',').Any(option => option is "bind" or "rbind");
 
+    /// <summary>Whether it mounts a disk that only one node may have mounted.</summary>
+    public static bool IsExclusive(IReadOnlyDictionary<string, string> parameters) =>
+        !s_exempt.Contains(parameters.GetValueOrDefault("fstype", "")) && !IsBind(parameters);
+
     public static bool MayForce(IReadOnlyDictionary<string, string> parameters) =>
-        parameters.GetValueOrDefault("force_unmount", "")
-            is "" or "safe" or "move" or "yes" or "true" or "1" or "YES" or "TRUE" or "True" or "ja" or "on" or "ON";
+        parameters.GetValueOrDefault("force_unmount", "") is var value && (value is "" or "safe" or "move" || IsTrue(value));
+
+    /// <summary>As the agents read a boolean.</summary>
+    public static bool IsTrue(string? value) =>
+        value is "yes" or "true" or "1" or "YES" or "TRUE" or "True" or "ja" or "on" or "ON";
 
     public static string DirectoryOf(IReadOnlyDictionary<string, string> parameters) =>
         Resolved(parameters.GetValueOrDefault("directory", "/"));
@@ -48,16 +54,8 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
 
         MountEntry[] host =
             MountEntry.Parse(BestEffort.ReadText("/proc/self/mountinfo") + BestEffort.ReadText("/proc/1/mountinfo"));
-        if (signal != 0 && host.Any(mount => mount.Point == directory.TrimEnd('/') && device.Backs(mount)))
-        {
-            // The agent is still at work, and ends the host's own users.
-            string? space = LocalProcess.LinkOf("/proc/self/ns/mnt");
-            List<LocalProcess> hidden = LocalProcess.All()
-                .FindAll(process => LocalProcess.LinkOf($"{process.Folder}/ns/mnt") != space && device.IsUsedBy(process, []));
-            return hidden.Count > 0 ? End(hidden, signal) : null;
-        }
 
-        // The agent leaves such a mount alone too. By a slip in the definition, it may be the node's own root.
+        // Such a mount is not the resource's. By a slip in the definition, it may be the node's own root.
         if (Array.Find(host, device.Backs) is { } own)
         {
             return new Leftover($"{device.Path} is still mounted at {own.Point}; unmount it, or correct 'device'");
@@ -98,7 +96,7 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
     }
 
     /// <summary>A folder as mount tables name it, without symbolic links.</summary>
-    private static string Resolved(string folder)
+    public static string Resolved(string folder)
     {
         int descriptor = Libc.open(folder, Libc.O_PATH | Libc.O_CLOEXEC);
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Cluster.Linux;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -8,6 +9,8 @@ namespace Cluster.Api.Cli.Supervision;
 internal sealed partial record MountedDevice(string Path, uint Major, uint Minor)
 {
     private const uint Fields = Libc.STATX_TYPE | Libc.STATX_INO | Libc.STATX_MNT_ID;
+    private const nuint LoopGetStatus = 0x4c05;
+    private const int LoopInfoWords = 29;
 
     private static readonly TimeSpan s_lookupTimeout = TimeSpan.FromSeconds(8);
 
@@ -70,9 +73,27 @@ internal sealed partial record MountedDevice(string Path, uint Major, uint Minor
     /// <summary>Whether a process has the device itself open, as fsck does.</summary>
     public bool IsOpenIn(LocalProcess process) => process.Descriptors().Any(link => At(link)?.Number == Number);
 
-    /// <summary>Whether a process has a file open, or works, in one mount of any file system.</summary>
-    public static bool HasFileOn(LocalProcess process, ulong mount) =>
-        LinksOf(process).Any(link => StatusOf(link)?.Mount == mount);
+    /// <summary>Whether a process has a file open or mapped, or works, in one of some mounts of any file system.</summary>
+    /// <param name="process">The process.</param>
+    /// <param name="mounts">Their ids.</param>
+    /// <param name="devices">Their device numbers.</param>
+    public static bool HasFileOn(LocalProcess process, HashSet<ulong> mounts, HashSet<string> devices)
+    {
+        IEnumerable<string> mapped = process.LinesOf("maps")
+            .Select(line => line.Split(' ', 6))
+            .Where(words => devices.Contains(string.Join(':', words[3].Split(':').Select(part => Convert.ToUInt32(part, 16)))))
+            .DistinctBy(words => words[^1])
+            .Select(words => string.Join('-', words[0].Split('-').Select(at => at.TrimStart('0'))))
+            .Select(range => $"{process.Folder}/map_files/{range}");
+
+        // statx(2) fails on a file system that has shut down, and names no mount before Linux 5.8.
+        return LinksOf(process).Concat(mapped).Any(link =>
+            (StatusOf(link) is { Mount: > 0 } file ? file.Mount : MountEntry.IdAt(link)) is { } id && mounts.Contains(id));
+    }
+
+    /// <summary>A text that changes when another mount takes a folder's place; null if the kernel can't tell.</summary>
+    public static string? MarkOf(string folder) =>
+        StatusOf(folder) is { Mount: > 0 } root ? $"{root.Mount} {root.FileSystem} {root.Inode}" : null;
 
     private static string[] LinksOf(LocalProcess process) =>
         [$"{process.Folder}/cwd", $"{process.Folder}/root", $"{process.Folder}/exe", .. process.Descriptors()];
@@ -86,13 +107,26 @@ internal sealed partial record MountedDevice(string Path, uint Major, uint Minor
             .Where(loop => StatusOf(BestEffort.ReadText($"{loop}/loop/backing_file")?.TrimEnd('\n') ?? "") is { } file
                 && (file.FileSystem, file.Inode) == (image.FileSystem, image.Inode))
             .Select(loop => At($"/dev/{System.IO.Path.GetFileName(loop)}"))
-            .FirstOrDefault()
+            .FirstOrDefault(loop => loop?.IsOver(image) == true)
         : null;
+
+    /// <summary>The path of a loop device's file may be one of another mount namespace, where it means another file.</summary>
+    private unsafe bool IsOver(Libc.FileStatus image)
+    {
+        int descriptor = Libc.open(Path, Libc.O_RDONLY | Libc.O_NONBLOCK | Libc.O_CLOEXEC);
+        using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+
+        // struct loop_info64 begins with the file's device and inode. If the kernel does not tell them, the path must do.
+        ulong* info = stackalloc ulong[LoopInfoWords];
+        (ulong major, ulong minor) = ((uint)image.FileSystem, image.FileSystem >> 32);
+        return Libc.ioctl(descriptor, LoopGetStatus, info) != 0
+            || (info[0], info[1]) == ((minor & 0xff) | (major << 8) | (minor >> 8 << 20), image.Inode);
+    }
 
     // Only what the kernel has cached, because a file's server may be gone.
     private static Libc.FileStatus? StatusOf(string path) =>
         path.StartsWith('/')
-        && Libc.statx(Libc.AT_FDCWD, path, Libc.AT_STATX_DONT_SYNC, Fields, out Libc.FileStatus status) == 0
+        && Libc.statx(Libc.AT_FDCWD, path, Libc.AT_STATX_DONT_SYNC | Libc.AT_NO_AUTOMOUNT, Fields, out var status) == 0
             ? status
             : null;
 

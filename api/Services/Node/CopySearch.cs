@@ -19,6 +19,7 @@ internal static class CopySearch
             new ResourceOrder(words[1], each with { CheckTimeoutMs = ProbeTimeoutMs }, ResourceAction.Probe, 0)
             {
                 Earlier = resources[..at],
+                IsStandby = true,
                 IsForeign = !bool.Parse(words[2]),
             });
         bool?[] runs = Task.WhenAll(orders.Select(order => RunsAsync(order, programs))).GetAwaiter().GetResult();

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.NetworkInformation;
 using Cluster.Client;
 using Cluster.Consensus;
 
@@ -19,9 +18,13 @@ internal sealed class NetworkLinks(Func<NetworkLinks.Link[]> read)
     private MonotonicTime _expiresAt = MonotonicTime.DistantPast;
 
     public NetworkLinks()
-        : this(() => Array.ConvertAll(NetworkInterface.GetAllNetworkInterfaces(), LinkOf))
+        : this(LocalLinks.Read)
     {
     }
+
+    /// <summary>Whether an address is in the network of an interface's address.</summary>
+    public static bool Contains((IPAddress Address, int Bits) own, IPAddress address) =>
+        SharePrefix(own.Address.GetAddressBytes(), address.GetAddressBytes(), own.Bits);
 
     /// <returns>Null if there is no such interface.</returns>
     public bool? HasCarrier(string name) => Array.Find(Read(), link => link.Name == name)?.IsUp;
@@ -34,12 +37,11 @@ internal sealed class NetworkLinks(Func<NetworkLinks.Link[]> read)
     {
         string? found = (
             from link in Read()
+            where !link.IsLoopback
             from own in link.Addresses
-            where SharePrefix(own.Address.GetAddressBytes(), address.GetAddressBytes(), own.Bits)
-            let parent = link.Name.Split(':')[0]
-            let name = HasCarrier(parent) is null ? link.Name : parent
-            orderby own.Address.Equals(address) descending, own.Bits descending, HasCarrier(name) descending
-            select name).FirstOrDefault();
+            where Contains(own, address)
+            orderby own.Address.Equals(address) descending, own.Bits descending, link.IsUp descending
+            select link.Name).FirstOrDefault();
         if (found is not null)
         {
             _lastFoundOn[address] = found;
@@ -50,14 +52,6 @@ internal sealed class NetworkLinks(Func<NetworkLinks.Link[]> read)
 
     private static bool SharePrefix(byte[] one, byte[] other, int bits) => one.Length == other.Length
         && Enumerable.Range(0, bits).All(bit => ((one[bit / 8] ^ other[bit / 8]) & (0x80 >> (bit % 8))) == 0);
-
-    // Some virtual interfaces have no notion of a carrier.
-    private static Link LinkOf(NetworkInterface link) => new(
-        link.Name,
-        link.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown,
-        link.NetworkInterfaceType == NetworkInterfaceType.Loopback
-            ? []
-            : [.. link.GetIPProperties().UnicastAddresses.Select(own => (own.Address, own.PrefixLength))]);
 
     private Link[] Read()
     {
@@ -73,5 +67,10 @@ internal sealed class NetworkLinks(Func<NetworkLinks.Link[]> read)
         }
     }
 
-    internal sealed record Link(string Name, bool IsUp, (IPAddress Address, int Bits)[] Addresses);
+    internal sealed record Link(string Name, bool IsUp, (IPAddress Address, int Bits)[] Addresses)
+    {
+        public bool IsLoopback { get; init; }
+
+        public bool LacksArp { get; init; }
+    }
 }

@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.NetworkInformation;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Fencing;
@@ -82,7 +80,7 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
 
         if (resource.Unit is { } unit)
         {
-            string option = verb is null ? "--property=ActiveState,ControlGroup,SubState,Job" : "--no-ask-password";
+            string option = verb is null ? "--property=ActiveState,ControlGroup,SubState,Job,NRestarts" : "--no-ask-password";
             return [Find(Systemctl), verb ?? "show", option, "--", unit];
         }
 
@@ -171,7 +169,7 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
 
             if (agent.Type == "IPaddr2" && order.Action is ResourceAction.Probe or ResourceAction.Stop)
             {
-                LocateAddress(variables);
+                LocateAddress(order.Resource.Parameters ?? new Dictionary<string, string>(), variables);
             }
         }
 
@@ -182,23 +180,13 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
     /// IPaddr2 finds its interface by a route. While the link is down it finds none, reports the address as stopped, and leaves
     /// it there to answer when the link returns. Given the interface and the netmask, it needs no route.
     /// </summary>
-    private static void LocateAddress(Dictionary<string, string> variables)
+    private static void LocateAddress(IReadOnlyDictionary<string, string> parameters, Dictionary<string, string> variables)
     {
-        if (variables.ContainsKey("OCF_RESKEY_network_namespace")
-            || !IPAddress.TryParse(variables.GetValueOrDefault("OCF_RESKEY_ip"), out IPAddress? address))
+        string? netmask = parameters.GetValueOrDefault("cidr_netmask") ?? parameters.GetValueOrDefault("netmask");
+        if (AddressFootprint.Of(parameters)?.Locate(netmask) is { } place)
         {
-            return;
-        }
-
-        foreach (NetworkInterface link in NetworkInterface.GetAllNetworkInterfaces())
-        {
-            if (link.NetworkInterfaceType != NetworkInterfaceType.Loopback
-                && link.GetIPProperties().UnicastAddresses.FirstOrDefault(each => each.Address.Equals(address)) is { } found)
-            {
-                // An address with a label is listed under that, as in eth0:web.
-                variables.TryAdd("OCF_RESKEY_nic", link.Name.Split(':')[0]);
-                variables.TryAdd("OCF_RESKEY_cidr_netmask", found.PrefixLength.ToString(CultureInfo.InvariantCulture));
-            }
+            variables.TryAdd("OCF_RESKEY_nic", place.Link);
+            variables.TryAdd("OCF_RESKEY_cidr_netmask", place.Bits.ToString(CultureInfo.InvariantCulture));
         }
     }
 

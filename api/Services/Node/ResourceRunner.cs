@@ -32,7 +32,9 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     private readonly ConcurrentDictionary<string, Dictionary<string, string>> _lastSecrets = new();
     private readonly ConcurrentDictionary<string, bool> _degraded = new();
     private readonly PendingUnits _pending = new();
+    private readonly RestartingUnits _restarting = new();
     private readonly KernelCheck _kernel = new(programs, log);
+    private readonly MountGuard _mounts = new(programs, folder);
 
     static ResourceRunner() => Libc.RestoreSigpipeForChildren();
 
@@ -65,15 +67,6 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                 return new(ResourceOutcome.TimedOut, Unkillable);
             }
 
-            // A stop may go on under a cover, because the agent unmounts until nothing is left on the folder.
-            if (await _kernel.UncoverAsync(order).ConfigureAwait(false) is { } covered && !isStop)
-            {
-                return new(ResourceOutcome.Failed, Words.Safe(covered), WasCalled: false)
-                {
-                    Leftover = order.Action == ResourceAction.Probe ? Words.Safe(covered) : null,
-                };
-            }
-
             string[] command = programs.CommandOf(order);
             if (!File.Exists(command[0]))
             {
@@ -86,28 +79,21 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
 
             MonotonicTime deadline = BootTime.Now + ResourcePrograms.TimeoutOf(order);
             bool isHarmless = !isSettled || order.Action is ResourceAction.Probe or ResourceAction.Check;
-            Task<ResourceResult> action = CallAsync(order, command, SecretsOf(order), isHarmless ? harmless : record);
             if (isStop)
             {
-                await _kernel.AssistAsync(order, action).ConfigureAwait(false);
+                KernelCheck.PrepareStop(order.Resource);
             }
 
-            ResourceResult result = await action.ConfigureAwait(false);
+            Dictionary<string, string> secrets = SecretsOf(order);
+            ResourceResult result = await _mounts
+                .RunAsync(order, _kernel, () => CallAsync(order, command, secrets, isHarmless ? harmless : record))
+                .ConfigureAwait(false);
             if (!isSettled && result.Outcome is ResourceOutcome.Success or ResourceOutcome.Unusable)
             {
                 // A start may take effect after this stop, so only a stop that begins after its end counts.
                 return await record.SettleAsync(s_moment).ConfigureAwait(false)
                     ? await RunAsync(order).ConfigureAwait(false)
                     : new ResourceResult(ResourceOutcome.Failed, Unkillable);
-            }
-
-            if (isStop && isSettled && result.Outcome is ResourceOutcome.Failed or ResourceOutcome.TimedOut
-                && KernelCheck.IsMount(order.Resource)
-                && await record.SettleAsync().ConfigureAwait(false)
-                && await _kernel.UnmountAsync(order).ConfigureAwait(false))
-            {
-                deadline = BootTime.Now + ResourcePrograms.TimeoutOf(order);
-                result = await CallAsync(order, command, SecretsOf(order), record).ConfigureAwait(false);
             }
 
             if (isStop && result.Outcome == ResourceOutcome.Success)
@@ -118,7 +104,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             // A failed probe may be excused by the absence of an earlier resource.
             bool seemsStopped = result.Outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable
                 || (result.Outcome == ResourceOutcome.Failed && order.Earlier.Count > 0);
-            return order.Action == ResourceAction.Probe && seemsStopped
+            return order.Action == ResourceAction.Probe && seemsStopped && result.Leftover is null
                 ? result with { Leftover = await _kernel.FindAsync(order).ConfigureAwait(false) }
                 : result;
         }
@@ -184,6 +170,11 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
 
         string[] lines = LinesOf(TextOf(output), secrets);
+        if (_restarting.Take(order, lines, BootTime.Now) is { } loop)
+        {
+            return new ResourceResult(ResourceOutcome.Failed, loop);
+        }
+
         if (_pending.IsPending(order, lines, BootTime.Now))
         {
             return null;

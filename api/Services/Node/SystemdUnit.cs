@@ -5,7 +5,8 @@ internal sealed class SystemdUnit(string name, string text)
 {
     private const string Properties = "--property=Id,LoadState,UnitFileState,FragmentPath,ActiveState,Job,ControlGroup,Type,"
         + "ExecStart,ExecStop,ExecStopPost,KillMode,SendSIGKILL,ConsistsOf,BoundBy,PropagatesStopTo,PartOf,Wants,Requires,"
-        + "ExecStartPre,ExecStartPost,TimeoutStartUSec,TimeoutStopUSec";
+        + "ExecStartPre,ExecStartPost,TimeoutStartUSec,TimeoutStopUSec,WantedBy,RequiredBy,UpheldBy,TriggeredBy,BindsTo,Upholds,"
+        + "Triggers,Conflicts,ConflictedBy,StopPropagatedFrom";
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
@@ -19,6 +20,16 @@ internal sealed class SystemdUnit(string name, string text)
 
     /// <summary>The units that start with it.</summary>
     public IEnumerable<string> Started => Units("Wants").Union(Units("Requires"));
+
+    /// <summary>The loaded units whose start or event starts it.</summary>
+    public IEnumerable<string> Starters => Units("WantedBy RequiredBy BoundBy UpheldBy TriggeredBy");
+
+    /// <summary>The units that it starts or stops, or that start or stop it.</summary>
+    public IEnumerable<string> Tied => Starters.Union(Started).Union(Parts)
+        .Union(Units("BindsTo Upholds Triggers Conflicts ConflictedBy PartOf StopPropagatedFrom"));
+
+    /// <summary>Whether it is a socket, timer or path unit that would start another at its next event.</summary>
+    public bool IsWaiting => this["ActiveState"] == "active" && Path.GetExtension(Name) is ".socket" or ".timer" or ".path";
 
     /// <summary>Empty if it has no such property.</summary>
     public string this[string property] => string.Join('\n', _values[property]);
@@ -36,7 +47,8 @@ internal sealed class SystemdUnit(string name, string text)
             : null;
     }
 
-    /// <summary>systemctl quotes a name that has escapes, and doubles its backslashes.</summary>
-    public IEnumerable<string> Units(string property) => this[property].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+    /// <summary>The units in one or more properties. systemctl quotes a name with escapes, and doubles its backslashes.</summary>
+    public IEnumerable<string> Units(string properties) => properties.Split(' ')
+        .SelectMany(property => this[property].Split(' ', StringSplitOptions.RemoveEmptyEntries))
         .Select(unit => unit.Trim('"').Replace(@"\\", @"\", StringComparison.Ordinal));
 }

@@ -30,13 +30,13 @@ internal static class UnitReview
         {
             errors.Add($"{name} only groups other units, and stays active when they fail; name {members} instead");
         }
-        else if (unit["UnitFileState"] == "enabled")
+        else if (await UnitStarters.FindAsync(unit, programs).ConfigureAwait(false) is { } starter)
         {
-            errors.Add($"{name} is enabled, so each boot would start a second copy; run 'systemctl disable {name}'");
+            errors.Add(starter);
         }
-        else if (await EnabledGroupOfAsync(unit, programs).ConfigureAwait(false) is { } group)
+        else if (unit.Units("TriggeredBy").Intersect(unit.Started).Except(unit.Parts).FirstOrDefault() is { } trigger)
         {
-            errors.Add($"{group} is enabled, so each boot would start a second copy of {name}; run 'systemctl disable {group}'");
+            warnings.Add($"{trigger} stays active after a stop, and can start a second copy; give it PartOf={unit.Name}");
         }
         else if (StopsItsMembers(unit))
         {
@@ -95,11 +95,4 @@ internal static class UnitReview
 
     private static string? Listed(string[] units) =>
         units.Length == 0 ? null : string.Join(", ", units.Order(StringComparer.Ordinal));
-
-    private static async Task<string?> EnabledGroupOfAsync(SystemdUnit unit, ResourcePrograms programs)
-    {
-        string[] names = [.. unit.Units("PartOf")];
-        SystemdUnit[]? groups = names.Length == 0 ? null : await SystemdUnit.ReadAsync(names, programs).ConfigureAwait(false);
-        return groups?.FirstOrDefault(group => group["UnitFileState"] == "enabled" && group.Started.Contains(unit.Name))?.Name;
-    }
 }

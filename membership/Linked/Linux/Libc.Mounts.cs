@@ -7,6 +7,7 @@ internal static partial class Libc
 {
     public const int CLONE_FS = 0x200;
     public const int CLONE_NEWNS = 0x20000;
+    public const int MNT_FORCE = 1;
     public const int MNT_DETACH = 2;
     public const int UMOUNT_NOFOLLOW = 8;
     public const uint MS_RDONLY = 1;

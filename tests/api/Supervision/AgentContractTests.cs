@@ -68,6 +68,24 @@ public sealed class AgentContractTests
     }
 
     [Theory]
+    [InlineData(2, 10, 10)]
+    [InlineData(30, 10, 90)]
+    [InlineData(2, 300, 300)]
+    [InlineData(60, 10, null)]
+    [InlineData(120, 300, null)]
+    public void A_unit_fails_at_its_third_restart_unless_it_runs_for_a_minute_each_time(int runsFor, int checkEvery, int? failsAt)
+    {
+        var units = new RestartingUnits();
+        var check = new ResourceOrder("web", new ResourceSpec { Unit = "db" }, ResourceAction.Check, 1000);
+        MonotonicTime start = default;
+
+        int? end = Enumerable.Range(0, 100).Select(round => (int?)(round * checkEvery)).FirstOrDefault(second =>
+            units.Take(check, [$"NRestarts={7 + (second / runsFor)}"], start + TimeSpan.FromSeconds(second!.Value)) is not null);
+
+        Assert.Equal(failsAt, end);
+    }
+
+    [Theory]
     [InlineData("ocf:pacemaker:ping", "none", "a condition with 'ping'")]
     [InlineData("ethmonitor", "none", "a condition with 'link'")]
     [InlineData("pgsql", "sync", "a shared disk")]

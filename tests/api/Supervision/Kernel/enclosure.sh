@@ -20,6 +20,7 @@ enclose() {
 clean_up() {
   [ ! -e /run/log ] || cat /run/log
   [ ! -e /run/disk ] || losetup --detach "$(readlink /run/disk)"
+  [ ! -e /run/spare ] || losetup --detach "$(readlink /run/spare)"
   if [ -e /run/group ]; then
     echo 1 >/run/group/cgroup.kill
     await find "$(readlink /run/group)" -depth -type d -exec rmdir {} +
@@ -44,6 +45,13 @@ disk() {
     ln -s "$(losetup --find --show image)" disk
   fi
   mount disk data
+}
+
+# Another one, /run/spare, which is not mounted.
+spare() {
+  truncate -s 32M spare-image
+  mkfs.ext4 -q spare-image
+  ln -s "$(losetup --find --show spare-image)" spare
 }
 
 # idle NAME COMMANDS [WRAPPER...]: a process of that name, which sleeps after the commands.

@@ -1,0 +1,159 @@
+using Cluster.Api.Cli.Supervision;
+using Cluster.Api.Planning.Supervision;
+using static Cluster.Api.Cli.Tests.Enclosure;
+
+namespace Cluster.Api.Cli.Tests;
+
+/// <summary>The real agent Filesystem, beside mounts and processes that are not the resource's.</summary>
+[Tier(Tier.Default)]
+public sealed class OwnMountTests
+{
+    private static readonly ResourceOrder s_bind = Mount("device=/run/volume/www", "fstype=none", "options=rbind");
+
+    [Fact]
+    public Task Another_file_system_on_the_folder_is_neither_taken_for_the_resource_nor_stopped() => RunAsync(async () =>
+    {
+        Shell("disk; spare; mkdir volume/www; idle reader 'cd data'");
+        ResourceOrder[] others =
+        [
+            Mount("device=/run/spare"),
+            Mount("device=/dev/inactive/volume"),
+            Mount("device=localhost:/export", "fstype=nfs"),
+            Mount("device=cache", "fstype=tmpfs"),
+            s_bind,
+        ];
+        foreach (ResourceOrder other in others)
+        {
+            Assert.Null(await ProbeAsync(other with { IsStandby = true }));
+            Assert.Matches("another file system", (await ExpectAsync(Start(other), ResourceOutcome.Failed)).Detail);
+            Assert.Null(await StopAsync(other));
+        }
+
+        Shell("runs reader; test -e data/lost+found");
+    });
+
+    [Fact]
+    public Task A_mount_stays_the_resources_own_when_its_name_is_lost_or_passes_to_another_disk() => RunAsync(async () =>
+    {
+        // No supervisor has seen this mount yet, as after an upgrade.
+        Shell("disk; spare");
+        ResourceOrder named = Mount("device=/run/name");
+        await ExpectAsync(named, ResourceOutcome.Success);
+        Assert.Null(await StopAsync(named));
+
+        Shell("not mountpoint data; ln -s disk name");
+        await ExpectAsync(Start(named), ResourceOutcome.Success);
+        Shell("ln -sf spare name");
+        await ExpectAsync(named with { Action = ResourceAction.Check }, ResourceOutcome.Success);
+        Assert.Null(await StopAsync(named));
+
+        // A second path to one disk looks like a clone.
+        Shell("not mountpoint data; dd if=disk of=spare conv=fsync status=none; disk");
+        await ExpectAsync(named with { IsStandby = true }, ResourceOutcome.Success);
+    });
+
+    [Fact]
+    public Task A_disk_that_has_replaced_the_resources_fails_the_check_and_stays() => RunAsync(async () =>
+    {
+        Shell("disk; spare");
+        var runner = new ResourceRunner(Local, "/run", TextWriter.Null);
+        ResourceOrder check = Mount() with { Action = ResourceAction.Check };
+        Assert.Equal(ResourceOutcome.Success, (await runner.RunAsync(check)).Outcome);
+
+        Shell("umount data; mount spare data; idle reader 'cd data'");
+
+        Assert.Equal(ResourceOutcome.NotRunning, (await runner.RunAsync(check)).Outcome);
+        Assert.Null(await StopAsync(Mount()));
+        Shell("runs reader; mountpoint data");
+    });
+
+    [Fact]
+    public Task The_stop_of_a_bind_mount_ends_its_users_and_leaves_the_source_alone() => RunAsync(async () =>
+    {
+        Shell("mount -t tmpfs source volume; mkdir -p volume/www/sub; mount -t tmpfs sub volume/www/sub");
+        await ExpectAsync(Start(s_bind), ResourceOutcome.Success);
+        Shell("""
+            idle neighbour 'cd volume/www'
+            idle below 'cd volume/www/sub'
+            idle reader 'cd data/sub'
+            follower follower
+            cp /bin/sleep data/program
+            data/program 300 >>errors 2>&1 </dev/null &
+            await runs program
+            """);
+
+        Assert.Null(await StopAsync(s_bind));
+
+        Shell("runs neighbour; runs below; mountpoint volume/www/sub");
+        Shell("not runs reader; not runs follower; not runs program; not mountpoint data");
+    });
+
+    [Fact]
+    public Task A_disk_whose_name_only_begins_alike_and_an_earlier_mount_of_the_disk_stay() => RunAsync(async () =>
+    {
+        Shell("""
+            disk; spare; umount data; mkdir other
+            mknod /run/bin/lv b $(stat -Lc '%Hr %Lr' disk); mknod /run/bin/lv2 b $(stat -Lc '%Hr %Lr' spare)
+            mount bin/lv volume; mount bin/lv data; mount bin/lv2 other
+            idle earlier 'cd volume'; idle neighbour 'cd other'; idle reader 'cd data'
+            """);
+
+        Assert.Null(await StopAsync(Mount() with { Earlier = [Mount("directory=/run/volume").Resource] }));
+
+        Shell("runs earlier; runs neighbour; mountpoint volume; mountpoint other; not runs reader; not mountpoint data");
+    });
+
+    [Fact]
+    [Tier(Tier.Full)]
+    public Task The_stop_of_a_subvolume_leaves_the_earlier_one_alone() => RunAsync(async () =>
+    {
+        Shell("""
+            spare; mkfs.btrfs -qf --mixed spare; mount spare volume; btrfs -q subvolume create volume/logs
+            idle earlier 'cd volume'
+            """);
+        ResourceOrder first = Mount("device=/run/spare", "fstype=btrfs", "directory=/run/volume");
+        ResourceOrder logs = Mount("device=/run/spare", "fstype=btrfs", "options=subvol=logs");
+        await ExpectAsync(Start(logs), ResourceOutcome.Success);
+        Shell("idle reader 'cd data'");
+
+        Assert.Null(await StopAsync(logs with { Earlier = [first.Resource] }));
+
+        Shell("runs earlier; not runs reader; not mountpoint data");
+        Assert.Matches("still mounted at /run/volume", await ProbeAsync(logs));
+        Assert.Null(await StopAsync(first));
+    });
+
+    [Fact]
+    public Task A_user_can_still_write_when_it_gets_SIGTERM_and_many_nested_mounts_go_at_once() => RunAsync(async () =>
+    {
+        Shell("""
+            disk; mkdir data/tree; mount -t tmpfs tree data/tree
+            mkdir data/tree/{1..9}; for copy in data/tree/*; do mount --rbind --make-rprivate data/tree "$copy"; done
+            (cd data; trap 'touch /run/data/saved; exit' TERM; touch begun; while :; do sleep 1 || true; done) >>errors 2>&1 &
+            await test -e data/begun
+            """);
+
+        Assert.Null(await StopAsync(Mount()));
+
+        Shell("not mountpoint data; disk; test -e data/saved");
+    });
+
+    [Fact]
+    public Task A_loop_device_over_a_file_of_the_same_path_in_another_namespace_is_not_the_resources() => RunAsync(async () =>
+    {
+        Shell("""
+            touch volume/image
+            idle guest 'mount -t tmpfs own volume; truncate -s 8M volume/image; mkfs.ext4 -q volume/image
+              mount -o loop volume/image data; cd data' unshare --mount
+            """);
+
+        Assert.Null(await StopAsync(Mount("device=/run/volume/image", "options=loop")));
+
+        Shell("runs guest");
+    });
+
+    private static ResourceOrder Start(ResourceOrder order) => order with { Action = ResourceAction.Start };
+
+    private static ResourceOrder Mount(params string[] more) =>
+        Agent("Filesystem", ["device=/run/disk", "directory=/run/data", "fstype=ext4", .. more]);
+}
