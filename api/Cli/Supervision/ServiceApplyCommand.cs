@@ -103,6 +103,12 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
                 from fault in SharedResources.Between(
                     change.Service.Definition.Spec, other.Name, other.Definition.Spec, change.Unique)
                 select $"Service '{change.Service.Name}': {fault.Problem}."),
+            .. changes.SelectMany((change, at) =>
+                from other in changes[..at]
+                where change.Created || other.Created
+                from problem in Interference.Between(
+                    change.Service.Name, change.Service.Definition.Spec, other.Service.Name, other.Service.Definition.Spec)
+                select $"Service '{change.Service.Name}': {problem}."),
         ];
         if (problems.Length > 0)
         {

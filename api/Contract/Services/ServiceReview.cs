@@ -10,6 +10,9 @@ public sealed record ServiceReview(
     /// <summary>The parameters by which the service's agents tell their resources apart. Absent before 0.9.0.</summary>
     public IReadOnlyList<UniqueParameter>? Unique { get; init; }
 
+    /// <summary>The units that systemd starts or stops together with the service's own. Absent before 0.10.0.</summary>
+    public IReadOnlyList<string>? TiedUnits { get; init; }
+
     /// <summary>Whether an agent's own validation rules out a start on this node. The warnings give the reason.</summary>
     public bool Rejected { get; init; }
 

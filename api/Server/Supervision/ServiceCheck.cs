@@ -55,13 +55,18 @@ internal static class ServiceCheck
         bool isDefined = present is not null && ServiceCommands.HasResourcesOf(present, spec);
         (string Node, IPAddress Address)[] members =
             HarmfulResources.HasAddress(spec) ? await MemberAddresses.ReadAsync(cluster, cancellation).ConfigureAwait(false) : [];
-        string[] harms = [.. HarmfulResources.Of(spec, members)];
+        ServiceDocument[] others = [.. list.Services.Where(other => other.Name != name)];
+        string[] harms =
+        [
+            .. HarmfulResources.Of(spec, members),
+            .. others.SelectMany(other => Interference.Between(name, spec, other.Name, other.Definition.Spec)),
+        ];
+        RefuseShared(name, spec, list, []);
         if (harms.Length > 0 && !isDefined)
         {
             throw Invalid(name, harms);
         }
 
-        RefuseShared(name, spec, list, []);
         string question = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
         ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
         IEnumerable<Task<ServiceReview?>> AskAll() => allowed.Select(host => AskAsync(host, question, cluster, cancellation));
@@ -106,6 +111,9 @@ internal static class ServiceCheck
         UniqueParameter[] unique =
             [.. reviews.SelectMany(each => each.Review.Unique ?? []).DistinctBy(each => (each.Agent, each.Name))];
         RefuseShared(name, spec, list, unique);
+        string[] tied = [.. reviews.SelectMany(each => each.Review.TiedUnits ?? []).Distinct()];
+        string[] ties = [.. others.SelectMany(other => Interference.OfUnits(name, tied, other.Name, other.Definition.Spec))];
+        warnings.AddRange(ties.Length == 0 || isDefined ? ties : throw Invalid(name, ties));
 
         // An agent may reject on a standby what it accepts on the holder, and one node is enough to run the service.
         bool isOverruled = isDefined || (isForced && present?.Node is null);

@@ -63,6 +63,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
             [.. parts.SelectMany(part => part.Resources)])
         {
             Unique = [.. parts.SelectMany(part => part.Unique ?? []).Distinct()],
+            TiedUnits = [.. parts.SelectMany(part => part.TiedUnits ?? []).Distinct()],
             Rejected = parts.Any(part => part.Rejected),
         };
         return JsonSerializer.Serialize(review, ApiJson.Default.ServiceReview);
@@ -74,6 +75,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         List<string> warnings = [];
         ResourceSpec advised = resource;
         UniqueParameter[]? unique = null;
+        string[]? tied = null;
         bool isRejected = false;
         try
         {
@@ -91,6 +93,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
             {
                 SystemdUnit? loaded = await UnitReview.JudgeAsync(unit, programs, errors, warnings).ConfigureAwait(false);
                 advised = loaded is null ? resource : UnitReview.Advise(loaded, resource);
+                tied = loaded?.Tied.ToArray();
             }
             else
             {
@@ -112,6 +115,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
             [advised])
         {
             Unique = unique,
+            TiedUnits = tied,
             Rejected = isRejected,
         };
     }

@@ -12,6 +12,10 @@ public static class SharedResources
     private static readonly string[] s_identities = ["ip", "ipv6addr", "device", "vgname", "pgdata", "datadir", "xmfile"];
     private static readonly string[] s_sharedFileSystems = ["nfs", "nfs4", "cifs", "smbfs", "ceph", "glusterfs", "gfs2", "ocfs2"];
 
+    // How mount(8) takes a disk's UUID or label.
+    private static readonly (string Prefix, string Kind)[] s_tags =
+        [("-U", "uuid"), ("--uuid", "uuid"), ("UUID=", "uuid"), ("-L", "label"), ("--label", "label"), ("LABEL=", "label")];
+
     /// <summary>One text for each resource of <paramref name="spec"/> that the other service has too.</summary>
     /// <remarks>Both services must be normalized.</remarks>
     public static IEnumerable<(int Resource, string Problem)> Between(
@@ -28,14 +32,35 @@ public static class SharedResources
         }
     }
 
-    /// <summary>Whether two values are equal, apart from the spelling of a path or an IPv6 address.</summary>
+    /// <summary>Whether two values are equal, apart from the spelling of a path, a disk's name or an IPv6 address.</summary>
     internal static bool IsSame(string one, string? other) => other is not null && Plain(one) == Plain(other);
 
-    private static string Plain(string value) =>
-        value.StartsWith('/') ? "/" + string.Join('/', value.Split('/').Where(part => part is not ("" or ".")))
-        : value.Contains(':', StringComparison.Ordinal) && value[0] != '[' && IPAddress.TryParse(value, out IPAddress? address)
+    /// <summary>One spelling for all that mean the same.</summary>
+    internal static string Plain(string value)
+    {
+        if (value.StartsWith('/'))
+        {
+            return value.Split('/').Where(part => part is not ("" or ".")).ToArray() switch
+            {
+                ["dev", var group and not ("mapper" or "shm"), var volume] => MapperName(group, volume),
+                var parts => "/" + string.Join('/', parts),
+            };
+        }
+
+        if (Array.Find(s_tags, tag => value.StartsWith(tag.Prefix, StringComparison.Ordinal)) is ({ } prefix, var kind))
+        {
+            return $"/dev/disk/by-{kind}/{value[prefix.Length..].Trim('=', ' ', '"')}";
+        }
+
+        return value.Contains(':', StringComparison.Ordinal) && value[0] != '['
+            && IPAddress.TryParse(value, out IPAddress? address)
             ? address.ToString()
-        : value;
+            : value;
+    }
+
+    /// <summary>The device mapper's name for a volume of LVM.</summary>
+    internal static string MapperName(string group, string volume) =>
+        $"/dev/mapper/{group.Replace("-", "--", StringComparison.Ordinal)}-{volume.Replace("-", "--", StringComparison.Ordinal)}";
 
     internal static string? AddressOf(ResourceSpec resource) =>
         ServiceRules.SplitAgent(resource.Agent ?? "")?.Type is "IPaddr" or "IPaddr2" or "IPv6addr"
@@ -57,7 +82,9 @@ public static class SharedResources
 
         if (one.Agent != other.Agent)
         {
-            return AddressOf(one) is { } address && IsSame(address, AddressOf(other)) ? "address" : null;
+            return AddressOf(one) is { } address && IsSame(address.Split('/')[0], AddressOf(other)?.Split('/')[0])
+                ? "address"
+                : null;
         }
 
         if (s_sharedFileSystems.Contains(Value(one, "fstype")))

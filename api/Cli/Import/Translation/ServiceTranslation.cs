@@ -157,7 +157,7 @@ internal sealed class ServiceTranslation(
             throw new ServiceRefusedException($"Another service is called {name}.", Correct);
         }
 
-        RefuseShared(spec, members);
+        RefuseShared(name, spec, members);
         if (chain.Count > 1)
         {
             notes.Changed(
@@ -195,7 +195,7 @@ internal sealed class ServiceTranslation(
     }
 
     // One such pair would make 'service apply' refuse the whole file.
-    private void RefuseShared(ServiceSpec spec, List<ResourceTranslation> members)
+    private void RefuseShared(string service, ServiceSpec spec, List<ResourceTranslation> members)
     {
         ServiceSpec normal = ServiceRules.Normalized(spec);
         foreach ((string name, ServiceSpec other) in cluster.Services)
@@ -206,6 +206,12 @@ internal sealed class ServiceTranslation(
                     $"{members[shared.Resource].Id} names the same address, device, data or unit as a resource of service "
                         + $"{name}, and two services may not share one.",
                     "Remove one of them, or put both into one group, in a copy of the CIB, and import that.");
+            }
+
+            if (Interference.Between(service, normal, name, ServiceRules.Normalized(other)).FirstOrDefault() is { } problem)
+            {
+                throw new ServiceRefusedException(
+                    $"Two services would disturb each other: {problem}.", "Change that in a copy of the CIB, and import that.");
             }
         }
     }
