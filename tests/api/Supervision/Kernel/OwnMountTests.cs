@@ -152,6 +152,24 @@ public sealed class OwnMountTests
         Shell("runs guest");
     });
 
+    [Fact]
+    public Task A_check_costs_the_supervisor_nothing_for_another_mount() => RunAsync(async () =>
+    {
+        const int Mounts = 1 << 12;
+        Shell("""
+            disk; mount -t tmpfs --make-private tree volume; mkdir volume/{1..12}
+            for copy in volume/*; do mount --rbind volume "$copy"; done
+            """);
+        var runner = new ResourceRunner(Local, "/run", TextWriter.Null);
+        ResourceOrder check = Mount() with { Action = ResourceAction.Check };
+        await runner.RunAsync(check);
+        long before = GC.GetTotalAllocatedBytes(precise: true);
+
+        Assert.Equal(ResourceOutcome.Success, (await runner.RunAsync(check)).Outcome);
+
+        Assert.InRange(GC.GetTotalAllocatedBytes(precise: true) - before, 0, Mounts * 250);
+    });
+
     private static ResourceOrder Start(ResourceOrder order) => order with { Action = ResourceAction.Start };
 
     private static ResourceOrder Mount(params string[] more) =>
