@@ -54,7 +54,7 @@ internal sealed partial class ServiceRunner
     private ResourceChain NextChain(ServiceDefinition definition, ServiceCondition? reported, bool holds)
     {
         _stopTimer.Reset();
-        if (_isConfirmed && _knowsOfClaim && _chain is { IsProbed: true } chain && _spec is { } former
+        if (_claim == ClaimState.Confirmed && _chain is { IsProbed: true } chain && _spec is { } former
             && ServiceCommands.Extends(former, definition.Spec))
         {
             return chain.Extended(ServiceCommands.Origins(former, definition.Spec));
@@ -66,7 +66,7 @@ internal sealed partial class ServiceRunner
             : reported is { Phase: not ServicePhase.Running, Problem: { } problem } && ServiceFailures.IsOfStop(problem)
                 ? ServicePhase.Blocked
             : reported.Phase;
-        (_isOwnCopy, _runsEverywhere, _stopAt) = (false, false, MonotonicTime.DistantPast);
+        (_origin, _stopAt) = (CopyOrigin.Found, MonotonicTime.DistantPast);
         return new ResourceChain(definition.Spec.Resources!.Count, holds ? phase : null, mutations);
     }
 

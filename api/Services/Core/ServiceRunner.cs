@@ -26,15 +26,12 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
     private ServiceReportRequest? _request;
     private ServicePhase? _loggedPhase;
 
-    // Whether the chain accounts for this node's claim, whether this process had a report accepted, and whether it may start.
-    private bool _knowsOfClaim;
-    private bool _hasReported;
-    private bool _isConfirmed;
-    private bool _asksForFence;
+    private ClaimState _claim;
+    private CopyOrigin _origin;
 
-    // Whether the service was started or has run alone here, and whether what was only found stops neither here nor elsewhere.
-    private bool _isOwnCopy;
-    private bool _runsEverywhere;
+    // Whether this process had a report accepted.
+    private bool _hasReported;
+    private bool _asksForFence;
 
     // Whether the supervisor stops for good, but has had to stay in its group for another service.
     private bool _isLingering;
@@ -63,7 +60,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
     public void Reported(bool isAccepted, MonotonicTime now)
     {
         _hasReported |= isAccepted;
-        _isConfirmed |= isAccepted && _request is { Holds: true };
+        _claim = isAccepted && _claim == ClaimState.Sent && _request is { Holds: true } ? ClaimState.Confirmed : _claim;
         _reportAt = isAccepted ? now : now + s_reportRetry;
         _request = null;
     }
@@ -72,7 +69,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
     {
         bool holds = service.Node == here.Host.Name;
         ServiceCondition? reported = ServicePlacement.ReportOf(service, here.Host.Name)?.Condition;
-        _isConfirmed &= holds;
+        _claim = _claim == ClaimState.Confirmed && !holds ? ClaimState.Releasing : _claim;
         _isLingering |= here.IsLeaving
             && here.List.Services.Any(other => other.Node == here.Host.Name && other.Name != service.Name);
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
@@ -87,7 +84,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         }
 
         TakeResult(service, here, effects);
-        if (_chain is null || _revision != service.Definition.Revision || (holds && !_knowsOfClaim))
+        if (_chain is null || _revision != service.Definition.Revision || (holds && _claim == ClaimState.None))
         {
             if (_action is not null)
             {
@@ -95,8 +92,11 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             }
 
             _chain = NextChain(service.Definition, reported, holds);
-            (_revision, _knowsOfClaim, _nextCheck) = (service.Definition.Revision, holds, 0);
-            _spec = service.Definition.Spec;
+            (_revision, _spec, _nextCheck) = (service.Definition.Revision, service.Definition.Spec, 0);
+            if (!holds || _claim == ClaimState.None)
+            {
+                _claim = holds ? ClaimState.Sent : ClaimState.None;
+            }
         }
 
         ResourceChain chain = _chain;
@@ -110,7 +110,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             _failures.ConsiderTry(service, isAble: chain.IsStopped && !here.HasOlderDaemon);
         }
 
-        bool isWanted = IsWantedHere(service, here, holds);
+        bool isWanted = ReasonToStop(service, here, holds) == StopReason.None;
         FollowOrders(chain, service, here, isWanted);
         if (_action is null && (chain.NextProbe() ?? NextStep(chain, service, here, isWanted)) is { } step)
         {
@@ -165,10 +165,16 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         bool hasTimeLeft = setback == StopSetback.HasTimeLeft;
         bool hasFailed = chain.Take(action.Index, action.Order.Action, result with { Outcome = outcome }, hasTimeLeft);
         _failures.Obstacle = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Obstacle;
-        _isOwnCopy |= action.Order.Action == ResourceAction.Start
-            || (action.Order.Action == ResourceAction.Check && ServicePlacement.CopyBeside(service, here.Host.Name) is null);
         _asksForFence = hasFailed && setback == StopSetback.Failed;
-        _runsEverywhere |= _asksForFence && !_isOwnCopy && ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
+        bool isAlone = ServicePlacement.CopyBeside(service, here.Host.Name) is null;
+        _origin = _origin switch
+        {
+            _ when action.Order.Action == ResourceAction.Start => CopyOrigin.Own,
+            _ when action.Order.Action == ResourceAction.Check && isAlone => CopyOrigin.Own,
+            CopyOrigin.Found when _asksForFence && !isAlone => CopyOrigin.FoundEverywhere,
+            CopyOrigin.FoundEverywhere when !hasFailed && !chain.IsVerifying(action.Index) => CopyOrigin.Found,
+            _ => _origin,
+        };
         if (hasFailed)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
@@ -190,7 +196,6 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         else if (!chain.IsVerifying(action.Index))
         {
             _stopTimer.Reset();
-            _runsEverywhere = false;
         }
 
         _nextCheck = action.Order.Action == ResourceAction.Check && !isStopping ? (action.Index + 1) % chain.Count : 0;
@@ -199,7 +204,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         _actedAt = here.Now;
     }
 
-    private bool IsWantedHere(ServiceDocument service, Surroundings here, bool holds)
+    private StopReason ReasonToStop(ServiceDocument service, Surroundings here, bool holds)
     {
         bool takesServices = here.Host.TakesServices && !here.IsLeaving;
         if (Mutants.IsOn(mutations, SupervisorMutations.KeepServiceWhenDrained))
@@ -207,13 +212,17 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             takesServices |= holds;
         }
 
-        return takesServices
-            && service.Definition.Enabled
-            && !IsLeftAlone(service, here)
-            && ServicePlacement.Allows(service, here.Host.Name)
-            && !_failures.StaysOut
-            && !Conditions.Yields
-            && (holds ? ServicePlacement.Successor(here.List, service, here.Host.Name) is null : service.Node is null);
+        return holds switch
+        {
+            _ when IsLeftAlone(service, here) => StopReason.Unmanaged,
+            _ when !takesServices || !ServicePlacement.Allows(service, here.Host.Name) => StopReason.NodeExcluded,
+            _ when !service.Definition.Enabled => StopReason.Ordered,
+            _ when _failures.StaysOut => StopReason.GaveUp,
+            _ when Conditions.Yields => StopReason.Unmet,
+            true when ServicePlacement.Successor(here.List, service, here.Host.Name) is not null => StopReason.Moves,
+            false when service.Node is not null => StopReason.HeldElsewhere,
+            _ => StopReason.None,
+        };
     }
 
     private (int Index, ResourceAction Action)? NextStep(
@@ -257,7 +266,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             return _nextCheck > 0 || here.Now >= _actedAt + pause ? (_nextCheck, ResourceAction.Check) : null;
         }
 
-        bool isConfirmed = _isConfirmed;
+        bool isConfirmed = _claim == ClaimState.Confirmed;
         if (Mutants.IsOn(mutations, SupervisorMutations.StartOnUnconfirmedClaim))
         {
             isConfirmed = true;
@@ -312,7 +321,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             return false;
         }
 
-        return _runsEverywhere || ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
+        return _origin == CopyOrigin.FoundEverywhere || ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
     }
 
     private void Report(ResourceChain chain, ServiceDocument service, Surroundings here, bool isWanted, SupervisorEffects effects)
@@ -361,7 +370,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         bool fences = _asksForFence && holds && !isTry && chain.WarrantsFence && !IsFenceUseless(service, here)
             && service.Definition.Spec.OnStopFailure != StopFailurePolicy.Block;
         bool isKnown = _hasReported && last is { Current: true } && last.Condition == condition
-            && keeps == holds && keeps == _isConfirmed && !fences;
+            && keeps == holds && keeps == (_claim == ClaimState.Confirmed) && !fences;
         if (!isKnown)
         {
             Send(condition, keeps, fences, service, here, effects);
@@ -377,8 +386,12 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             return;
         }
 
-        _isConfirmed &= keeps;
-        _knowsOfClaim |= keeps;
+        _claim = (_claim, keeps) switch
+        {
+            (ClaimState.None or ClaimState.Releasing, true) => ClaimState.Sent,
+            (ClaimState.Sent or ClaimState.Confirmed, false) => ClaimState.Releasing,
+            _ => _claim,
+        };
         _asksForFence = false;
         _request = new ServiceReportRequest
         {

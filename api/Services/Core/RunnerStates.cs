@@ -1,0 +1,46 @@
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>What a supervisor knows of its node's claim on a service. Only a confirmed claim allows a start (S11).</summary>
+internal enum ClaimState
+{
+    /// <summary>The resources were probed as on a standby. If the node turns out to hold the service, they are probed again.</summary>
+    None,
+
+    /// <summary>This supervisor or a former one has sent a claim, and the log has not confirmed it to this process.</summary>
+    Sent,
+
+    /// <summary>The log has confirmed it to this process, which has sent no release since.</summary>
+    Confirmed,
+
+    /// <summary>A release was sent. It may take effect until a later report is accepted.</summary>
+    Releasing,
+}
+
+/// <summary>Why a service is not to run on this node.</summary>
+internal enum StopReason
+{
+    None,
+
+    /// <summary>It is not stopped either.</summary>
+    Unmanaged,
+
+    /// <summary>The node is drained, stops its supervisor for good, or is not among the service's nodes.</summary>
+    NodeExcluded,
+    Ordered,
+    GaveUp,
+    Unmet,
+    Moves,
+    HeldElsewhere,
+}
+
+/// <summary>Where the resources on this node come from, which decides whether their failed stop is worth a fence.</summary>
+internal enum CopyOrigin
+{
+    Found,
+
+    /// <summary>They were only found, and stop neither here nor on another node.</summary>
+    FoundEverywhere,
+
+    /// <summary>They were started here, or have run here alone.</summary>
+    Own,
+}
