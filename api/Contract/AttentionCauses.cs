@@ -120,13 +120,13 @@ public static class AttentionCauses
     /// <summary>The node that holds a service runs no supervisor.</summary>
     public const string ServiceUnsupervised = "service-unsupervised";
 
-    /// <summary>A node lacks a condition of a service, or the carrier for its address.</summary>
+    /// <summary>A node lacks a condition, program or carrier of a service, or the service lacks a node to go to.</summary>
     public const string ServiceUnmet = "service-unmet";
 
     /// <summary>An operator has left a service unmanaged.</summary>
     public const string ServiceUnmanaged = "service-unmanaged";
 
-    /// <summary>An agent reports that its resource runs, but is degraded.</summary>
+    /// <summary>An agent reports that its resource is degraded, or an edit of a running service is not in effect.</summary>
     public const string ServiceDegraded = "service-degraded";
 
     /// <summary>Nothing listens at a peer's address.</summary>

@@ -116,7 +116,11 @@ internal sealed class ExportDocument
             Warnings.Add($"service {service.Name} is unmanaged; it is exported as stopped, so that no new cluster starts it");
         }
 
-        ServiceSpec spec = service.Definition.Spec with { Stopped = service.Definition.Enabled && !isUnmanaged ? null : true };
+        ServiceSpec spec = service.Definition.Spec with
+        {
+            Apart = service.Definition.Apart,
+            Stopped = service.Definition.Enabled && !isUnmanaged ? null : true,
+        };
         return Spelled(JsonSerializer.SerializeToNode(spec, ApiJson.Default.ServiceSpec)!, $"service {service.Name}");
     }
 

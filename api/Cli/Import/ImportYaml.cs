@@ -77,6 +77,7 @@ internal static class ImportYaml
             lines.Add($"  {Scalar(name)}:");
             lines.AddRange(service.Nodes is { } nodes ? [$"    nodes: {Sequence(nodes)}"] : []);
             lines.AddRange(service.Prefer is { } prefer ? [$"    prefer: {Sequence(prefer)}"] : []);
+            lines.AddRange(service.Apart is { } apart ? [$"    apart: {Sequence(apart)}"] : []);
             Add(lines, "stopped", service.Stopped);
             Add(lines, "failback", service.Failback);
             Add(lines, "restarts", service.Restarts);

@@ -96,6 +96,7 @@ internal static class ServiceFile
             FollowCarrier = map.Flag("followCarrier", true) ? null : false,
             Conditions = map.Maps("conditions") is { Count: > 0 } conditions ? conditions.Select(ReadCondition).ToArray() : null,
             Stopped = map.Flag("stopped", false) ? true : null,
+            Apart = map.OneOrMore("apart") is { Length: > 0 } apart ? apart : null,
         };
         if (map.Has("nodes") && spec.Nodes is { Count: 0 })
         {

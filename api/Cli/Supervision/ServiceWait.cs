@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -29,7 +30,8 @@ internal static class ServiceWait
                 await api.GetAsync(PathOf(name), ApiJson.Default.ServiceDocument, cancellation).ConfigureAwait(false);
             ServiceDefinition wish = service.Definition;
             bool isManaged = wish.Unmanaged != true;
-            bool isRunning = isManaged && service.State == ServiceState.Running;
+            ServiceCondition? own = ServiceEdits.ReportOfHolder(service);
+            bool isRunning = isManaged && service.State == ServiceState.Running && own?.Incomplete != true;
             if (service.Unmanaged == true
                 || (wish.Enabled ? isRunning && service.Node == (target ?? service.Node) : service.State == ServiceState.Stopped))
             {
@@ -42,7 +44,8 @@ internal static class ServiceWait
                     ExitCode.Refused, $"{Describe(service)} It did not start on {target}; see 'clusterctl status'.");
             }
 
-            if (isManaged && service.State == ServiceState.Failed)
+            if (isManaged && (service.State == ServiceState.Failed
+                || (service.State == ServiceState.Running && own is { Incomplete: true, Problem: not null })))
             {
                 throw new CliException(ExitCode.Refused, Describe(service));
             }

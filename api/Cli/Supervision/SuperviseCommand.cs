@@ -30,7 +30,7 @@ internal sealed class SuperviseCommand(CommonOptions common, CliConsole console)
         var command = new Command(
             Name,
             "Run services on this node, as the unit cluster-services does. This lets the cluster's admins run programs as you. "
-            + "SIGTERM exits and leaves the services running; SIGINT stops them first.")
+            + "SIGTERM exits and leaves the services running; SIGINT first stops those that are managed.")
         {
             _members, _state, _ocf, _secrets,
         };
@@ -60,7 +60,8 @@ internal sealed class SuperviseCommand(CommonOptions common, CliConsole console)
         using var systemd = ServiceNotifier.Open(console.Environment(ServiceNotifier.AddressVariable), sendTimeoutMs: 1000);
         Action<string, string>? notify = systemd is null ? null : systemd.Notify;
         var loop = new SupervisorLoop(
-            api, cluster, new ResourceRunner(programs, state, log), new ConditionChecker(programs), presence, notify, log);
+            api, cluster, new ResourceRunner(programs, state, log), new ConditionChecker(programs), presence,
+            () => SystemdUnit.IsMachineStoppingAsync(programs), notify, log);
         using PosixSignalRegistration restart = OnSignal(PosixSignal.SIGTERM, loop.Exit);
         using PosixSignalRegistration stop = OnSignal(PosixSignal.SIGINT, loop.Leave);
         return await loop.RunAsync().ConfigureAwait(false);

@@ -55,6 +55,33 @@ public sealed record ServiceCondition
 
     /// <summary>The holder's <c>unmetSince</c>, if this node has passed all checks since it read that.</summary>
     public ulong? Offer { get; init; }
+
+    /// <summary>The log index at which the holder last asked the other nodes to look for a copy.</summary>
+    public ulong? Asks { get; init; }
+
+    /// <summary>The last <c>asks</c> that this node has answered. Absent if its supervisor answers none.</summary>
+    public ulong? Looked { get; init; }
+
+    /// <summary>The <c>asks</c> whose answer takes a while; absent otherwise.</summary>
+    public ulong? Looking { get; init; }
+
+    /// <summary>True while the node leaves a copy alone; absent otherwise. Such a report outlasts a leave.</summary>
+    public bool? Spared { get; init; }
+
+    /// <summary>True while the holder has found nothing running, and may give way to a copy; absent otherwise.</summary>
+    public bool? Empty { get; init; }
+
+    /// <summary>The revision whose removed resources do not run on the node, or 0. Absent below feature level 14.</summary>
+    public ulong? Cleared { get; init; }
+
+    /// <summary>The last revision whose added resources have run well on the node.</summary>
+    public ulong? Proven { get; init; }
+
+    /// <summary>True while it runs, but an added resource does not or a removed one may; absent otherwise.</summary>
+    public bool? Incomplete { get; init; }
+
+    /// <summary>The resource whose program, unit or secret a standby lacks; absent if there is none.</summary>
+    public string? Unusable { get; init; }
 }
 
 /// <summary>The state of a service on one node.</summary>

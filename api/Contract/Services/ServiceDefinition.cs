@@ -23,4 +23,13 @@ public sealed record ServiceDefinition
 
     /// <summary>Grows with each restart that an operator orders; absent before the first.</summary>
     public ulong? Restart { get; init; }
+
+    /// <summary>The <c>apart</c> of its request. Released clients refuse a further key in <c>spec</c>.</summary>
+    public IReadOnlyList<string>? Apart { get; init; }
+
+    /// <summary>The resources that were added while it ran. They fail alone until a report has proven this revision.</summary>
+    public IReadOnlyList<string>? Added { get; init; }
+
+    /// <summary>The resources that were removed while it ran. Its node stops them, and then has cleared this revision.</summary>
+    public IReadOnlyList<ResourceSpec>? Removed { get; init; }
 }

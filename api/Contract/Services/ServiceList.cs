@@ -33,6 +33,9 @@ public sealed record ServiceHostDocument
     /// <summary>That supervisor's member id in the group <c>services:supervisors</c>; absent while it is no member.</summary>
     public ulong? Supervisor { get; init; }
 
+    /// <summary>Whether it is up, is not suspect, and has a supervisor or is drained. Absent before 0.10.0.</summary>
+    public bool? Responsive { get; init; }
+
     /// <summary>Whether its fence devices can only cut it off. If it fails, its services then wait for an operator.</summary>
     public bool OnlyFabricFencing { get; init; }
 

@@ -44,6 +44,15 @@ internal static class ServiceCheck
             RequireLevel($"Service {name} has 'conditions', 'retry: false' or 'followCarrier: false', which", list);
         }
 
+        if (spec.Apart is { } apart)
+        {
+            RequireLevel($"Service {name} has 'apart', which", list, FeatureLevels.Rules);
+            if (apart.Contains(name))
+            {
+                throw Invalid(name, ["apart: names the service itself; name the others"]);
+            }
+        }
+
         IEnumerable<string> named = (spec.Nodes ?? []).Union(spec.Prefer ?? []);
         if (named.Except(list.Hosts.Select(host => host.Name)).FirstOrDefault() is { } stranger)
         {
@@ -67,7 +76,7 @@ internal static class ServiceCheck
             throw Invalid(name, harms);
         }
 
-        string question = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
+        string question = Question(spec);
         ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
         IEnumerable<Task<ServiceReview?>> AskAll() => allowed.Select(host => AskAsync(host, question, cluster, cancellation));
         ServiceReview?[] answers = await Task.WhenAll(AskAll()).ConfigureAwait(false);
@@ -138,15 +147,14 @@ internal static class ServiceCheck
         return (spec with { Resources = resources }, warnings.ToArray(), unique);
     }
 
-    /// <exception cref="ProblemException">A node of release 0.8.0 may still take part.</exception>
-    public static void RequireLevel(string what, ServiceList list)
+    /// <exception cref="ProblemException">A node of an older release may still take part.</exception>
+    public static void RequireLevel(string what, ServiceList list, uint level = FeatureLevels.ServiceCare)
     {
-        if (list.FeatureLevel < FeatureLevels.ServiceCare)
+        if (list.FeatureLevel < level)
         {
             throw new ProblemException(
                 ProblemKinds.WrongState,
-                $"{what} needs feature level {FeatureLevels.ServiceCare}, and 'clusterctl status' shows what that waits for. "
-                    + "Nothing was done.");
+                $"{what} needs feature level {level}, and 'clusterctl status' shows what that waits for. Nothing was done.");
         }
     }
 
@@ -162,12 +170,16 @@ internal static class ServiceCheck
         // The supervisor of a drained node can't be asked, but it does stop a copy.
         ServiceHostDocument[] hosts =
             [.. list.Hosts.Where(host => host.Consents || host.Unavailable == ServiceProjection.Drained)];
-        string text = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
+        string text = Question(spec);
         ServiceReview?[] answers = await Task.WhenAll(hosts.Select(host => AskAsync(
             host, $"{ServicePlan.Question}{name} {spec.Nodes?.Contains(host.Name) ?? true} {text}", cluster, cancellation)))
             .ConfigureAwait(false);
         return [.. hosts.Select(host => host.Name).Zip(answers)];
     }
+
+    /// <summary>A released supervisor refuses a key that it does not know.</summary>
+    private static string Question(ServiceSpec spec) =>
+        JsonSerializer.Serialize(spec with { Apart = null }, ApiJson.Default.ServiceSpec);
 
     /// <summary>A unit or an agent may differ from node to node.</summary>
     private static ResourceSpec LongestAdvice(List<(string Node, ServiceReview Review)> reviews, int resource)

@@ -20,12 +20,15 @@ internal sealed class ConditionCounter(ConditionOrder order, bool? presumed)
     /// <summary>Whether the last check agrees with <see cref="IsMet"/>, and began after the last <see cref="Doubt"/>.</summary>
     public bool IsCertain { get; private set; }
 
+    /// <summary>Whether a check has ended that began after the last <see cref="Doubt"/>.</summary>
+    public bool HasAnswered { get; private set; }
+
     public MonotonicTime RoseAt { get; private set; } = MonotonicTime.DistantPast;
 
     public void Checked(bool hasPassed) => _result = hasPassed;
 
     /// <summary>Checks again at once.</summary>
-    public void Doubt() => (IsCertain, _isOutdated, _dueAt) = (false, true, MonotonicTime.DistantPast);
+    public void Doubt() => (IsCertain, HasAnswered, _isOutdated, _dueAt) = (false, false, true, MonotonicTime.DistantPast);
 
     public void Advance(MonotonicTime now, SupervisorEffects effects)
     {
@@ -45,6 +48,7 @@ internal sealed class ConditionCounter(ConditionOrder order, bool? presumed)
             }
 
             IsCertain = _against == 0 && !_isOutdated;
+            HasAnswered = !_isOutdated;
             _isChecking = false;
             _result = null;
         }

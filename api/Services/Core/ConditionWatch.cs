@@ -11,12 +11,16 @@ namespace Cluster.Api.Planning.Supervision;
 internal sealed class ConditionWatch(SupervisorMutations mutations)
 {
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(2);
 
     private List<ConditionCounter> _counters = [];
     private ulong _version;
     private ulong? _unmetSince;
     private ulong? _question;
     private ulong? _offer;
+
+    // Until when the checks before a start count. It moves on while they are under way.
+    private MonotonicTime _freshUntil = MonotonicTime.DistantPast;
 
     public bool IsKnown => _counters.TrueForAll(each => each.IsMet is not null);
 
@@ -26,6 +30,9 @@ internal sealed class ConditionWatch(SupervisorMutations mutations)
     public bool BarsStart => _counters.Exists(IsUnmet);
 
     public bool AwaitsOffer => _unmetSince is not null;
+
+    /// <summary>Whether a start waits for checks that are under way.</summary>
+    public bool IsClearing { get; private set; }
 
     /// <summary>Whether this node gives the service up. It does not change its mind when a flapping link returns.</summary>
     public bool Yields { get; private set; }
@@ -46,6 +53,8 @@ internal sealed class ConditionWatch(SupervisorMutations mutations)
 
         _question = question;
         _counters.ForEach(each => each.Advance(here.Now, effects));
+        _freshUntil = IsClearing ? here.Now + s_fresh : _freshUntil;
+        IsClearing &= _counters.Exists(each => each is { HasAnswered: false, Order.Address: null });
         Yields = holds && question is not null && (Yields || _counters.Exists(each => each is { IsMet: false, IsCertain: true }));
         if (Mutants.IsOn(mutations, SupervisorMutations.YieldWithoutOffer))
         {
@@ -60,6 +69,30 @@ internal sealed class ConditionWatch(SupervisorMutations mutations)
         bool hasPassed = _counters.Count > 0 && _counters.TrueForAll(each => each is { IsMet: true, IsCertain: true });
         _offer = !holds && hasPassed ? question : null;
         _unmetSince = holds && (Yields || !MeetsAll) ? _unmetSince ?? here.List.Index : null;
+    }
+
+    /// <summary>
+    /// Whether a resource may start now. A condition that has just gone still counts as met until its fall, so each start has
+    /// all of them checked once more.
+    /// </summary>
+    public bool ClearsStart(MonotonicTime now, SupervisorEffects effects)
+    {
+        List<ConditionCounter> needed = _counters.FindAll(each => each.Order.Address is null);
+        if (Mutants.IsOn(mutations, SupervisorMutations.StartWithoutConditions))
+        {
+            needed.Clear();
+        }
+
+        if (needed.Count > 0 && now > _freshUntil && !IsClearing && !BarsStart)
+        {
+            IsClearing = true;
+            needed.ForEach(each => each.Doubt());
+            needed.ForEach(each => each.Advance(now, effects));
+        }
+
+        bool isCleared = needed.TrueForAll(each => each is { IsMet: true, IsCertain: true });
+        _freshUntil = isCleared ? MonotonicTime.DistantPast : _freshUntil;
+        return isCleared;
     }
 
     /// <summary>Adds its findings to a report.</summary>

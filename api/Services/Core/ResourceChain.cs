@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Mark = Cluster.Api.Planning.Supervision.ResourceMark;
 
 namespace Cluster.Api.Planning.Supervision;
 
@@ -7,25 +8,12 @@ namespace Cluster.Api.Planning.Supervision;
 /// stopped only after a stop has succeeded and a check has confirmed it, and while the kernel has no leftover of it.
 /// A check that fails for lack of an earlier resource, such as a disk, need not confirm the stop of what was never seen to run.
 /// </summary>
-/// <param name="count">The number of resources.</param>
+/// <param name="count">The number of resources. Those that were removed come last.</param>
 /// <param name="inherited">The phase in which a former supervisor left this node's claim; null if there is no claim.</param>
 /// <param name="mutations">Never set in production.</param>
 internal sealed class ResourceChain(int count, ServicePhase? inherited, SupervisorMutations mutations)
 {
-    private readonly Link[] _links = [.. Enumerable.Range(0, count).Select(_ => new Link())];
-
-    private enum Mark
-    {
-        Unknown,
-        Stopped,
-        Running,
-
-        /// <summary>It needs a stop.</summary>
-        Doubtful,
-
-        /// <summary>Its stop has succeeded, and needs a check.</summary>
-        Unverified,
-    }
+    private readonly ResourceLink[] _links = [.. Enumerable.Range(0, count).Select(_ => new ResourceLink())];
 
     /// <summary>Whether this is a standby that does not meet a condition, such as a mounted cluster file system.</summary>
     public bool LacksCondition { get; set; }
@@ -36,8 +24,18 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
 
     public bool IsStopped => _links.All(link => link.Mark == Mark.Stopped);
 
-    /// <summary>How many resources run, counted from the first.</summary>
-    public int Healthy => _links.TakeWhile(link => link.Mark == Mark.Running).Count();
+    public IReadOnlyList<ResourceLink> Links => _links;
+
+    /// <summary>The index of the first needed resource that does not run; <see cref="Count"/> if all do.</summary>
+    public int Healthy =>
+        _links.TakeWhile(link => link.Mark == Mark.Running || link.Role != ResourceRole.Needed).Count();
+
+    public bool IsWhole => Healthy == Count;
+
+    /// <summary>Whether a resource runs, or the kernel has a part of one. A probe that only fails shows no copy.</summary>
+    public bool HasCopy => _links.Any(link => link.Mark is Mark.Running or Mark.Started || link.HasLeftover);
+
+    public bool IsStale => _links.Any(link => link.IsStale);
 
     /// <summary>Whether a resource's last stop has failed.</summary>
     public bool IsBlocked => _links.Any(link => link.IsBlocked);
@@ -49,12 +47,12 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     public bool WarrantsFence => _links.Any(link => link.IsBlocked && (link.HasRun || link.HasHung));
 
     /// <summary>Keeps what is known of the former resources, given each one's former index, or -1 for an added one.</summary>
-    public ResourceChain Extended(int[] origins)
+    public ResourceChain Edited(int[] origins)
     {
         var chain = new ResourceChain(origins.Length, null, mutations);
         for (int at = 0; at < origins.Length; at++)
         {
-            chain._links[at] = origins[at] < 0 ? new Link() : _links[origins[at]];
+            chain._links[at] = origins[at] < 0 ? new ResourceLink() : _links[origins[at]];
         }
 
         return chain;
@@ -67,13 +65,22 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
 
     public bool IsVerifying(int index) => _links[index].Mark == Mark.Unverified;
 
-    public (int Index, ResourceAction Action)? NextProbe() =>
-        Array.FindIndex(_links, link => link.Mark == Mark.Unknown) is >= 0 and var index ? (index, ResourceAction.Probe) : null;
+    /// <summary>Has the stopped resources probed again. They count as stopped meanwhile.</summary>
+    public void LookAgain() =>
+        Array.ForEach(_links, link => link.IsStale = link is { Mark: Mark.Stopped, Role: not ResourceRole.Removed });
 
-    /// <summary>The next step towards stopping all but the first <paramref name="keep"/> resources; null if they are.</summary>
-    public (int Index, ResourceAction Action)? NextStop(int keep)
+    public (int Index, ResourceAction Action)? NextProbe() =>
+        Array.FindIndex(_links, link => link.Mark == Mark.Unknown || link.IsStale) is >= 0 and var index
+            ? (index, ResourceAction.Probe)
+            : null;
+
+    /// <summary>The next step towards stopping the resources from <paramref name="keep"/> on; null if they are stopped.</summary>
+    /// <param name="keep">How many may run on.</param>
+    /// <param name="withRemoved">False for a restart, which a removed resource must not hold up.</param>
+    public (int Index, ResourceAction Action)? NextStop(int keep, bool withRemoved = true)
     {
-        int index = Array.FindLastIndex(_links, link => link.Mark != Mark.Stopped);
+        int index = Array.FindLastIndex(
+            _links, link => link.Mark != Mark.Stopped && (withRemoved || link.Role != ResourceRole.Removed));
         if (index < keep)
         {
             return null;
@@ -92,8 +99,19 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
             hasLeftover = false;
         }
 
-        Link link = _links[index];
-        link.IsDegraded = result.IsDegraded;
+        ResourceLink link = _links[index];
+        (link.IsDegraded, link.HasLeftover) = (result.IsDegraded, hasLeftover);
+        if (action == ResourceAction.Probe && link.Mark == Mark.Stopped)
+        {
+            // An error shows no copy where none was known, and one sick standby must not keep the service down.
+            link.HasRun = outcome == ResourceOutcome.Success;
+            link.Mark = link.HasRun ? Mark.Running : hasLeftover ? Mark.Doubtful : Mark.Stopped;
+            link.WasRefused = hasLeftover && outcome == ResourceOutcome.Unusable;
+            link.HasOnlyErred &= !link.HasRun;
+            link.IsStale = false;
+            return false;
+        }
+
         bool isError = result.WasCalled && !hasLeftover && outcome is ResourceOutcome.Failed or ResourceOutcome.Unusable;
         if (link.Mark == Mark.Unknown)
         {
@@ -128,21 +146,31 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         }
 
         bool isRunning = outcome == ResourceOutcome.Success;
-        link.Mark = isRunning ? Mark.Running : Mark.Doubtful;
+        if (!isRunning && link.Mark == Mark.Started && hasTimeLeft)
+        {
+            return false;
+        }
+
+        link.Mark = !isRunning ? Mark.Doubtful : action == ResourceAction.Start ? Mark.Started : Mark.Running;
+        if (Mutants.IsOn(mutations, SupervisorMutations.TrustStartUnchecked) && isRunning)
+        {
+            link.Mark = Mark.Running;
+        }
+
         link.HasRun |= isRunning;
         link.HasHung |= outcome == ResourceOutcome.TimedOut;
         link.WasRefused = action == ResourceAction.Start && outcome == ResourceOutcome.Unusable;
         return !isRunning;
     }
 
-    private bool IsExcused(Link link) => link.HasOnlyErred && (link.LacksPrerequisite || LacksCondition);
+    private bool IsExcused(ResourceLink link) => link.HasOnlyErred && (link.LacksPrerequisite || LacksCondition);
 
-    private bool TakeProbe(Link link, ResourceOutcome outcome, bool hasLeftover)
+    private bool TakeProbe(ResourceLink link, ResourceOutcome outcome, bool hasLeftover)
     {
         // On the holder a probe proves nothing: the former supervisor may have died in the middle of a start or stop.
         bool isAbsent = inherited is null && !hasLeftover && (outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable);
         link.Mark = outcome == ResourceOutcome.Success ? Mark.Running : isAbsent ? Mark.Stopped : Mark.Doubtful;
-        link.HasRun = link.Mark == Mark.Running || inherited == ServicePhase.Running;
+        link.HasRun = link.Mark == Mark.Running || (inherited == ServicePhase.Running && link.Role != ResourceRole.Added);
         link.HasHung = outcome == ResourceOutcome.TimedOut && inherited is not null;
         link.WasRefused = outcome == ResourceOutcome.Unusable
             && (inherited == ServicePhase.Starting || (inherited is null && hasLeftover));
@@ -151,11 +179,11 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
             link.Mark = Mark.Doubtful;
         }
 
-        return inherited == ServicePhase.Running && outcome != ResourceOutcome.Success
-            && _links.Count(each => each.Mark == Mark.Doubtful) == 1;
+        return inherited == ServicePhase.Running && outcome != ResourceOutcome.Success && link.Role == ResourceRole.Needed
+            && _links.Count(each => each is { Mark: Mark.Doubtful, Role: ResourceRole.Needed }) == 1;
     }
 
-    private bool TakeStop(Link link, bool isStop, ResourceOutcome outcome, bool hasLeftover, bool hasTimeLeft)
+    private bool TakeStop(ResourceLink link, bool isStop, ResourceOutcome outcome, bool hasLeftover, bool hasTimeLeft)
     {
         // An agent that refuses its parameters for every action has started nothing.
         bool hasPassed = outcome == (isStop ? ResourceOutcome.Success : ResourceOutcome.NotRunning)
@@ -199,29 +227,5 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         }
 
         return !hasPassed;
-    }
-
-    private sealed class Link
-    {
-        public Mark Mark { get; set; }
-
-        public bool IsBlocked { get; set; }
-
-        public bool IsDegraded { get; set; }
-
-        public bool HasRun { get; set; }
-
-        public bool HasHung { get; set; }
-
-        public bool WasRefused { get; set; }
-
-        /// <summary>Its first probe has found it cleanly stopped, and it was not started since.</summary>
-        public bool WasAbsent { get; set; }
-
-        /// <summary>Its first probe has failed, and it has not run since.</summary>
-        public bool HasOnlyErred { get; set; }
-
-        /// <summary>An earlier resource was absent at its first probe.</summary>
-        public bool LacksPrerequisite { get; set; }
     }
 }

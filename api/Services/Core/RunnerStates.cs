@@ -3,7 +3,7 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>What a supervisor knows of its node's claim on a service. Only a confirmed claim allows a start (S11).</summary>
 internal enum ClaimState
 {
-    /// <summary>The resources were probed as on a standby. If the node turns out to hold the service, they are probed again.</summary>
+    /// <summary>The resources were probed as on a standby. They are probed again if the node turns out to hold it.</summary>
     None,
 
     /// <summary>This supervisor or a former one has sent a claim, and the log has not confirmed it to this process.</summary>
@@ -29,6 +29,12 @@ internal enum StopReason
     Ordered,
     GaveUp,
     Unmet,
+
+    /// <summary>A service from which it is kept apart is on this node.</summary>
+    Apart,
+
+    /// <summary>It has not started here, and another node has a copy that an operator has made.</summary>
+    CopyElsewhere,
     Moves,
     HeldElsewhere,
 }

@@ -5,6 +5,9 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>Where a service should run. Nodes that read different lists may disagree; the claim then decides.</summary>
 public static class ServicePlacement
 {
+    /// <summary>The objection to a node whose supervisor has not reported on the present resources.</summary>
+    public const string NotChecked = "has not checked for a running copy yet";
+
     public static ServiceReportDocument? ReportOf(ServiceDocument service, string node) =>
         service.Reports.FirstOrDefault(report => report.Node == node);
 
@@ -14,20 +17,37 @@ public static class ServicePlacement
         report?.Condition.FailedRound == service.Definition.Round;
 
     /// <summary>Why a node can't start the service now, to follow the node's name; null if it can.</summary>
-    public static string? Objection(ServiceDocument service, ServiceHostDocument host) =>
-        Allows(service, host.Name) ? Objection(service, host, ReportOf(service, host.Name)) : "is not among its nodes";
+    public static string? Objection(ServiceList list, ServiceDocument service, ServiceHostDocument host) =>
+        Allows(service, host.Name)
+            ? Objection(service, host, ReportOf(service, host.Name), [.. Rivals(list, service)])
+            : "is not among its nodes";
+
+    /// <summary>The services with which it may share no node. One of the two names the other.</summary>
+    public static IEnumerable<ServiceDocument> Rivals(ServiceList list, ServiceDocument service) => list.Services.Where(other =>
+        other.Name != service.Name
+        && (service.Definition.Apart?.Contains(other.Name) == true || other.Definition.Apart?.Contains(service.Name) == true));
+
+    /// <summary>Where a service would start if these nodes failed or were drained; null if no node could run it.</summary>
+    public static string? Destination(ServiceList list, ServiceDocument service, IReadOnlyCollection<string> without) =>
+        Candidates(list, service).Concat(service.Definition.Spec.Retry == false ? [] : RetryOrder(list, service))
+            .FirstOrDefault(node => !without.Contains(node) && ReportOf(service, node)?.Condition.Unusable is null);
+
+    /// <summary>Whether a question to the node's supervisor is worth waiting for.</summary>
+    public static bool IsResponsive(ServiceHostDocument host) => host.Responsive ?? host.Unavailable is null;
 
     /// <summary>The objection of each node that the service allows.</summary>
     public static IEnumerable<(ServiceHostDocument Host, string? Text)> Objections(ServiceList list, ServiceDocument service)
     {
         SortedDictionary<string, ServiceReportDocument> reports = ByNode(service);
+        List<ServiceDocument> rivals = [.. Rivals(list, service)];
         return list.Hosts.Where(host => Allows(service, host.Name))
-            .Select(host => (host, Objection(service, host, reports.GetValueOrDefault(host.Name))));
+            .Select(host => (host, Objection(service, host, reports.GetValueOrDefault(host.Name), rivals)));
     }
 
-    /// <summary>The condition or carrier that a node lacks, to follow the node's name; null if there is none.</summary>
+    /// <summary>The condition, program or carrier that a node lacks, to follow the node's name; null if there is none.</summary>
     public static string? Lack(ServiceCondition condition) =>
         condition.Unmet is { } names ? $"does not meet the condition {names}"
+        : condition.Unusable is { } resource ? $"lacks the program, unit or secret of {resource}"
         : condition.NoCarrier == true ? "has no carrier for the address"
         : null;
 
@@ -40,8 +60,8 @@ public static class ServicePlacement
         [.. Candidates(list, Afresh(service)).OrderBy(node => ReportOf(service, node)?.Version)];
 
     /// <summary>
-    /// The nodes that can start it, best first. What counts, in this order: a carrier, being a move's target, a link that has
-    /// settled, the preference, and holding few services.
+    /// The nodes that can start it, best first. What counts, in this order: a carrier, being a move's target, having all
+    /// programs, a link that has settled, the preference, and holding few services.
     /// </summary>
     public static List<string> Candidates(ServiceList list, ServiceDocument service)
     {
@@ -52,6 +72,7 @@ public static class ServicePlacement
             .. Objections(list, service).Where(each => each.Text is null).Select(each => each.Host)
                 .OrderBy(host => reports[host.Name].Condition.NoCarrier == true)
                 .ThenBy(host => host.Name != target)
+                .ThenBy(host => reports[host.Name].Condition.Unusable is not null)
                 .ThenBy(host => reports[host.Name].Condition.Settling == true)
                 .ThenBy(host => Preference(service, host.Name))
                 .ThenBy(host => list.Services.Count(other => other.Node == host.Name && other.Name != service.Name))
@@ -63,6 +84,13 @@ public static class ServicePlacement
     public static string? Successor(ServiceList list, ServiceDocument service, string holder)
     {
         ServiceDefinition definition = service.Definition;
+        if (Rivals(list, service).Any(rival => rival.Node == holder && !GivesWay(list, rival, service, holder)
+                && ReportOf(rival, holder)?.Condition is { Phase: ServicePhase.Running } or { Unmanaged: true })
+            && IsAlone(list, service, holder) && Refuge(list, service) is { } refuge)
+        {
+            return refuge;
+        }
+
         if (definition.MoveTo == holder || (definition.MoveTo is null && definition.Spec.Failback != true))
         {
             return null;
@@ -82,7 +110,19 @@ public static class ServicePlacement
     public static string? Unchecked(ServiceList list, ServiceDocument service) =>
         service.Reports.Any(report => report.Condition.HeldRound >= service.Definition.Revision)
             ? null
-            : Unchecked(list, service, ByNode(service));
+            : Unprobed(list, service);
+
+    /// <summary>A node with a supervisor that has not probed this revision; null if there is none.</summary>
+    public static string? Unprobed(ServiceList list, ServiceDocument service, Func<ServiceHostDocument, bool>? counts = null)
+    {
+        SortedDictionary<string, ServiceReportDocument> reports = ByNode(service);
+        return list.Hosts.FirstOrDefault(host =>
+            host.Consents && !HasChecked(service, reports.GetValueOrDefault(host.Name)) && counts?.Invoke(host) != false)?.Name;
+    }
+
+    /// <summary>Whether a live supervisor is still probing after an edit, so that a start would wait for it.</summary>
+    public static bool IsProbing(ServiceList list, ServiceDocument service) =>
+        Unprobed(list, service, host => IsResponsive(host) && ReportOf(service, host.Name) is { Current: true }) is not null;
 
     /// <summary>A node other than <paramref name="node"/> on which a resource may run; null if there is none.</summary>
     public static string? CopyBeside(ServiceDocument service, string? node) => service.Reports
@@ -91,17 +131,31 @@ public static class ServicePlacement
 
     /// <summary>Whether all nodes have looked for a copy, and none but the holder may have one.</summary>
     public static bool IsAlone(ServiceList list, ServiceDocument service, string holder) =>
-        Unchecked(list, service) is null && CopyBeside(service, holder) is null;
+        Unchecked(list, service) is null && !IsProbing(list, service) && CopyBeside(service, holder) is null;
 
-    private static string? Unchecked(
-        ServiceList list, ServiceDocument service, SortedDictionary<string, ServiceReportDocument> reports) =>
-        list.Hosts.FirstOrDefault(host => host.Consents && !HasChecked(service, reports.GetValueOrDefault(host.Name)))?.Name;
+    /// <summary>Of two services that an edit has found on one node, the later by name moves, unless only the other can.</summary>
+    private static bool GivesWay(ServiceList list, ServiceDocument service, ServiceDocument rival, string holder) =>
+        service.Definition.Unmanaged != true
+        && (!service.Definition.Enabled
+            || (string.CompareOrdinal(service.Name, rival.Name) > 0 && IsAlone(list, service, holder)
+                && Refuge(list, service) is not null));
 
-    private static string? Objection(ServiceDocument service, ServiceHostDocument host, ServiceReportDocument? report) =>
-        HasFailed(service, report) ? $"has failed ({report!.Condition.Problem})"
-        : host.Unavailable ?? (!HasChecked(service, report) ? "has not checked for a running copy yet"
-            : report!.Condition.Leaving == true ? "is stopping its services"
-            : report.Condition.Unmet is null ? null : Lack(report.Condition));
+    /// <summary>A service that runs is not stopped for a node on which it would not work.</summary>
+    private static string? Refuge(ServiceList list, ServiceDocument service) =>
+        Candidates(list, service).FirstOrDefault() is { } best && Lack(ReportOf(service, best)!.Condition) is null ? best : null;
+
+    private static string? Objection(
+        ServiceDocument service, ServiceHostDocument host, ServiceReportDocument? report, List<ServiceDocument> rivals) =>
+        report switch
+        {
+            _ when HasFailed(service, report) => $"has failed ({report!.Condition.Problem})",
+            _ when host.Unavailable is not null => host.Unavailable,
+            _ when !HasChecked(service, report) => NotChecked,
+            { Condition.Leaving: true } => "is stopping its services",
+            { Condition.Unmet: not null } => Lack(report.Condition),
+            _ when rivals.Find(each => each.Node == host.Name) is { } rival => $"holds {rival.Name}, from which it is kept apart",
+            _ => null,
+        };
 
     private static bool HasChecked(ServiceDocument service, ServiceReportDocument? report) =>
         report is { Current: true } && report.Condition.Revision == service.Definition.Revision;

@@ -7,10 +7,24 @@ namespace Cluster.Api.Planning.Supervision;
 internal sealed partial class ServiceRunner
 {
     // What the chain was made for.
-    private ServiceSpec? _spec;
+    private IReadOnlyList<ResourceSpec> _resources = [];
+    private IReadOnlyList<ResourceSpec> _removed = [];
     private ulong _restarted;
 
-    /// <summary>A node that goes down stops even an unmanaged service, because it would otherwise have to be fenced.</summary>
+    /// <summary>
+    /// A machine that goes down stops even what an operator works on, in order. So does any supervisor that stops for good
+    /// while the cluster could not remember the copy, because its node would otherwise have to be fenced.
+    /// </summary>
+    private bool MustStopAll(Surroundings here)
+    {
+        if (Mutants.IsOn(mutations, SupervisorMutations.StopUnmanagedOnExit))
+        {
+            return here.IsLeaving;
+        }
+
+        return here.Departure == Departure.Machine || (here.IsLeaving && !here.HasRules);
+    }
+
     private bool IsLeftAlone(ServiceDocument service, Surroundings here)
     {
         if (Mutants.IsOn(mutations, SupervisorMutations.ActWhileUnmanaged))
@@ -18,7 +32,7 @@ internal sealed partial class ServiceRunner
             return false;
         }
 
-        return service.Definition.Unmanaged == true && !here.IsLeaving;
+        return service.Definition.Unmanaged == true && !MustStopAll(here);
     }
 
     private bool OwesRestart(ServiceDocument service) => service.Definition.Restart > _restarted;
@@ -41,8 +55,20 @@ internal sealed partial class ServiceRunner
         _chain = null;
         _loggedPhase = null;
         (_asksForFence, _hasPassedChecks) = (false, false);
-        if (ServicePlacement.ReportOf(service, here.Host.Name)?.Condition is { } last
-            && (last.Unmanaged != true || last.Revision != service.Definition.Revision))
+        IsSparing = false;
+        Inquiry.Withdraw();
+        if (ServicePlacement.ReportOf(service, here.Host.Name)?.Condition is not { } last)
+        {
+            return;
+        }
+
+        if (here.IsLeaving)
+        {
+            // A node can't leave the cluster with a claim. This report outlasts the leave, and bars every start in its place.
+            ServiceCondition spared = last with { Phase = ServicePhase.Found, Unmanaged = null, Spared = true };
+            Send(spared, keeps: false, fences: false, service, here, effects);
+        }
+        else if (last.Unmanaged != true || last.Revision != service.Definition.Revision)
         {
             // Any phase but blocked withdraws a fence that is held back.
             ServicePhase phase = last.Phase == ServicePhase.Blocked ? ServicePhase.Stopping : last.Phase;
@@ -51,13 +77,21 @@ internal sealed partial class ServiceRunner
         }
     }
 
-    private ResourceChain NextChain(ServiceDefinition definition, ServiceCondition? reported, bool holds)
+    private ResourceChain NextChain(ServiceDocument service, ServiceCondition? reported, bool holds)
     {
-        _stopTimer.Reset();
-        if (_claim == ClaimState.Confirmed && _chain is { IsProbed: true } chain && _spec is { } former
-            && ServiceCommands.Extends(former, definition.Spec))
+        ServiceDefinition definition = service.Definition;
+        (IReadOnlyList<ResourceSpec> former, IReadOnlyList<ResourceSpec> formerRemoved) = (_resources, _removed);
+        (_resources, _removed) = (definition.Spec.Resources!, holds ? ServiceEdits.Unstopped(service) : []);
+        if (Mutants.IsOn(mutations, SupervisorMutations.KeepRemoved))
         {
-            return chain.Extended(ServiceCommands.Origins(former, definition.Spec));
+            _removed = [];
+        }
+
+        _stopTimer.Reset();
+        if (_claim == ClaimState.Confirmed && _chain is { IsProbed: true } chain && ServiceEdits.KeepsOrder(former, _resources)
+            && !ServiceEdits.Without(former, [.. _resources, .. _removed]).Any())
+        {
+            return chain.Edited(ServiceEdits.Origins([.. former, .. formerRemoved], [.. _resources, .. _removed]));
         }
 
         // What an operator has stopped by hand has not failed. Nothing is known of resources that were changed by force.
@@ -67,28 +101,29 @@ internal sealed partial class ServiceRunner
                 ? ServicePhase.Blocked
             : reported.Phase;
         (_origin, _stopAt) = (CopyOrigin.Found, MonotonicTime.DistantPast);
-        return new ResourceChain(definition.Spec.Resources!.Count, holds ? phase : null, mutations);
+        return new ResourceChain(_resources.Count + _removed.Count, holds ? phase : null, mutations);
     }
 
-    /// <summary>Notes when a restart has stopped everything, and when no other node can have a copy of a new revision.</summary>
-    private void FollowOrders(ResourceChain chain, ServiceDocument service, Surroundings here, bool isWanted)
+    /// <summary>Notes when a restart has stopped everything, and when a new revision no longer waits for other nodes.</summary>
+    private void FollowOrders(ResourceChain chain, ServiceDocument service, Surroundings here)
     {
         bool holds = service.Node == here.Host.Name;
-        ulong? done = !holds || (chain.IsStopped && _action is null)
+        ulong? done = !holds || IsIdle
             ? service.Definition.Restart
             : ServicePlacement.ReportOf(service, here.Host.Name)?.Condition.Restarted;
         _restarted = Math.Min(Math.Max(_restarted, done ?? 0), service.Definition.Restart ?? 0);
-        if (!holds || !isWanted || _heldRound >= _revision)
+        List<ResourceLink> needed = [.. chain.Links.Where(link => link.Role == ResourceRole.Needed)];
+        foreach (ResourceLink link in chain.Links)
         {
-            return;
+            bool isFree = !AwaitsProbes && link.Role == ResourceRole.Needed;
+            link.IsVetted = holds && (link.IsVetted || isFree || link.Mark is ResourceMark.Started or ResourceMark.Running);
         }
 
-        bool isAlone = ServicePlacement.IsAlone(here.List, service, here.Host.Name);
-        if (Mutants.IsOn(mutations, SupervisorMutations.StartAddedUnprobed))
+        // A node that can't answer may run a copy, but waiting for it protects only what does not run here already.
+        if (holds && AwaitsProbes && chain.IsProbed
+            && (needed.TrueForAll(link => link.IsVetted) || ServicePlacement.IsAlone(here.List, service, here.Host.Name)))
         {
-            isAlone = true;
+            _heldRound = _revision;
         }
-
-        _heldRound = isAlone ? _revision : _heldRound;
     }
 }

@@ -9,19 +9,19 @@ namespace Cluster.Api.Planning.Supervision;
 /// </summary>
 internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 {
-    /// <summary>Each candidate leaves this long to each better one, whose supervisor may hang.</summary>
-    private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_stopRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_blockedRetry = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_reportRetry = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_longestTrial = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_probeAgain = TimeSpan.FromSeconds(5);
 
     private readonly ServiceFailures _failures = new(mutations);
     private readonly StopTimer _stopTimer = new(mutations);
+    private readonly EditProgress _edits = new(mutations);
     private ResourceChain? _chain;
     private ulong _revision;
     private ulong _heldRound;
-    private (int Index, ResourceOrder Order)? _action;
+    private (int Index, ResourceOrder Order, bool IsEdit)? _action;
     private ResourceResult? _result;
     private ServiceReportRequest? _request;
     private ServicePhase? _loggedPhase;
@@ -38,7 +38,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 
     private bool _hasPassedChecks;
     private int _nextCheck;
-    private MonotonicTime? _freeSince;
+    private MonotonicTime _probedAt = MonotonicTime.DistantPast;
     private MonotonicTime _actedAt = MonotonicTime.DistantPast;
     private MonotonicTime _startAt = MonotonicTime.DistantPast;
     private MonotonicTime _stopAt = MonotonicTime.DistantPast;
@@ -46,14 +46,19 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 
     public ConditionWatch Conditions { get; } = new(mutations);
 
+    public CopyInquiry Inquiry { get; } = new(mutations);
+
     public bool IsActing => _action is not null && _result is null;
 
     public bool IsBlocked => _chain is { IsBlocked: true };
 
     public bool IsReporting => _request is not null;
 
-    /// <summary>Whether nothing of the service runs here, and nothing is under way.</summary>
-    public bool IsStopped => _chain is { IsStopped: true } && _action is null && _request is null;
+    /// <summary>Whether nothing of the service runs here, and no action but a look is under way.</summary>
+    public bool IsIdle => _chain is { IsStopped: true } && _action is null or { Order.IsLook: true };
+
+    /// <summary>Whether a supervisor that stops for good has nothing more to do for it.</summary>
+    public bool IsDone => _request is null && (IsIdle || (IsSparing && _action is null));
 
     public void Finished(ResourceResult result) => _result = result;
 
@@ -74,6 +79,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             && here.List.Services.Any(other => other.Node == here.Host.Name && other.Name != service.Name);
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
         _failures.Follow(service.Definition, reported, here.Now);
+        Inquiry.Advance(service, here, isStartUnderWay: Conditions.IsClearing);
         Conditions.Advance(service, here, effects);
         _failures.Forgive(service, Conditions.MeetsAll);
         _stopTimer.Advance(here.Now);
@@ -84,15 +90,20 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         }
 
         TakeResult(service, here, effects);
-        if (_chain is null || _revision != service.Definition.Revision || (holds && _claim == ClaimState.None))
+
+        // Only a probe shows when an operator has ended a copy, or has installed what was missing.
+        bool probesAgain = !holds && _action is null && !here.IsLeaving && service.Definition.Unmanaged != true
+            && here.Now > _probedAt + s_probeAgain;
+        if (_chain is null || _revision != service.Definition.Revision || (holds && _claim == ClaimState.None)
+            || (probesAgain && IsSparing))
         {
             if (_action is not null)
             {
                 return;
             }
 
-            _chain = NextChain(service.Definition, reported, holds);
-            (_revision, _spec, _nextCheck) = (service.Definition.Revision, service.Definition.Spec, 0);
+            _chain = NextChain(service, reported, holds);
+            (_revision, _nextCheck) = (service.Definition.Revision, 0);
             if (!holds || _claim == ClaimState.None)
             {
                 _claim = holds ? ClaimState.Sent : ClaimState.None;
@@ -101,44 +112,46 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 
         ResourceChain chain = _chain;
         chain.LacksCondition = !holds && Conditions.BarsStart;
+        _edits.Follow(service, chain, reported, here.Now);
         if (holds)
         {
             _failures.FollowTry(_hasPassedChecks);
         }
         else
         {
-            _failures.ConsiderTry(service, isAble: chain.IsStopped && !here.HasOlderDaemon);
+            _failures.ConsiderTry(service, isAble: (chain.IsStopped || (IsSparing && chain.IsWhole)) && !here.HasOlderDaemon);
+            Inquiry.Answer(service, chain, isActing: _action is not null);
+            _origin = IsIdle ? CopyOrigin.Found : _origin;
         }
 
-        bool isWanted = ReasonToStop(service, here, holds) == StopReason.None;
-        FollowOrders(chain, service, here, isWanted);
-        if (_action is null && (chain.NextProbe() ?? NextStep(chain, service, here, isWanted)) is { } step)
+        foreach (ResourceLink link in chain.Links)
         {
-            ServiceSpec spec = service.Definition.Spec;
-            ResourceSpec resource = spec.Resources![step.Index];
-            if (step.Action == ResourceAction.Stop)
-            {
-                _stopTimer.Start(resource);
-            }
-            else if (chain.IsVerifying(step.Index))
-            {
-                resource = StopTimer.ForProbe(resource);
-            }
+            link.IsStale = !holds && (link.IsStale || (probesAgain && link is { IsUnusable: true, Mark: ResourceMark.Stopped }));
+        }
 
-            var order = new ResourceOrder(service.Name, resource, step.Action, spec.CheckEveryMs ?? 0)
-            {
-                Node = here.Host.Name,
-                Earlier = [.. spec.Resources.Take(step.Index)],
-                IsStandby = !holds,
-                IsForeign = !holds && !ServicePlacement.Allows(service, here.Host.Name),
-            };
-            _action = (step.Index, order);
-            effects.Orders.Add(order);
+        FollowOrders(chain, service, here);
+        StopReason reason = ReasonToStop(chain, service, here);
+        bool isWanted = reason == StopReason.None;
+        IsSparing = !holds && Spares(chain, service, here, reason);
+        bool claims = Claims(chain, service, here, reason);
+        if (claims && chain.IsStopped)
+        {
+            // The question travels with the claim, which the other nodes read at once.
+            Inquiry.Ask(here);
+        }
+        else if (!holds || !isWanted)
+        {
+            Inquiry.Withdraw();
+        }
+
+        if (_action is null)
+        {
+            Act(chain, service, here, isWanted, effects);
         }
 
         if (chain.IsProbed && (holds || Conditions.IsKnown))
         {
-            Report(chain, service, here, isWanted, effects);
+            Report(chain, service, here, reason, claims, effects);
         }
     }
 
@@ -161,9 +174,18 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         ResourceOutcome outcome = isBlind ? ResourceOutcome.Failed
             : isStranger && result is { Outcome: not ResourceOutcome.Success, Leftover: null } ? ResourceOutcome.NotRunning
             : result.Outcome;
-        StopSetback? setback = isStopping ? _stopTimer.Take(action.Order.Action, result) : null;
-        bool hasTimeLeft = setback == StopSetback.HasTimeLeft;
+        ResourceLink link = chain.Links[action.Index];
+        bool wasRunning = link.Mark == ResourceMark.Running;
+        StopSetback? setback = isStopping && !action.IsEdit ? _stopTimer.Take(action.Order.Action, result) : null;
+        bool hasTimeLeft = isStopping ? setback is null or StopSetback.HasTimeLeft
+            : link.Mark == ResourceMark.Started && here.Now < link.ConfirmBy;
         bool hasFailed = chain.Take(action.Index, action.Order.Action, result with { Outcome = outcome }, hasTimeLeft);
+        if (action.Order.Action == ResourceAction.Probe)
+        {
+            (_probedAt, link.IsUnusable) = (here.Now, !action.Order.IsForeign && ShowsUnusable(action.Order, result));
+        }
+
+        Schedule(chain, action.Index, action.Order, wasRunning, action.IsEdit, service, here.Now);
         _failures.Obstacle = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Obstacle;
         _asksForFence = hasFailed && setback == StopSetback.Failed;
         bool isAlone = ServicePlacement.CopyBeside(service, here.Host.Name) is null;
@@ -179,6 +201,12 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");
+            if (action.IsEdit)
+            {
+                EditProgress.Fail(link, problem, isStopping, here.Now);
+                return;
+            }
+
             if (hasTimeLeft || setback == StopSetback.Unconfirmed || (isStopping && result.Leftover is not null))
             {
                 _failures.Obstacle = problem;
@@ -197,120 +225,6 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         {
             _stopTimer.Reset();
         }
-
-        _nextCheck = action.Order.Action == ResourceAction.Check && !isStopping ? (action.Index + 1) % chain.Count : 0;
-        _hasPassedChecks = action.Order.Action == ResourceAction.Check && !isStopping && !hasFailed
-            && (_hasPassedChecks || _nextCheck == 0);
-        _actedAt = here.Now;
-    }
-
-    private StopReason ReasonToStop(ServiceDocument service, Surroundings here, bool holds)
-    {
-        bool takesServices = here.Host.TakesServices && !here.IsLeaving;
-        if (Mutants.IsOn(mutations, SupervisorMutations.KeepServiceWhenDrained))
-        {
-            takesServices |= holds;
-        }
-
-        return holds switch
-        {
-            _ when IsLeftAlone(service, here) => StopReason.Unmanaged,
-            _ when !takesServices || !ServicePlacement.Allows(service, here.Host.Name) => StopReason.NodeExcluded,
-            _ when !service.Definition.Enabled => StopReason.Ordered,
-            _ when _failures.StaysOut => StopReason.GaveUp,
-            _ when Conditions.Yields => StopReason.Unmet,
-            true when ServicePlacement.Successor(here.List, service, here.Host.Name) is not null => StopReason.Moves,
-            false when service.Node is not null => StopReason.HeldElsewhere,
-            _ => StopReason.None,
-        };
-    }
-
-    private (int Index, ResourceAction Action)? NextStep(
-        ResourceChain chain, ServiceDocument service, Surroundings here, bool isWanted)
-    {
-        bool holds = service.Node == here.Host.Name;
-        if (Mutants.IsOn(mutations, SupervisorMutations.StartBeforeFencing)
-            && service.State == ServiceState.AwaitsFencing && chain.Healthy < chain.Count)
-        {
-            return (chain.Healthy, ResourceAction.Start);
-        }
-
-        if (here.Now < _stopAt || IsLeftAlone(service, here))
-        {
-            return null;
-        }
-
-        // A copy that may be adopted runs on. Any other is stopped, once an accepted report shows that the list is not stale.
-        if (!holds && ((isWanted && chain.MayBeAdopted) || !_hasReported))
-        {
-            return null;
-        }
-
-        // Nothing may start before the other nodes have probed, so nothing is stopped to make way for a start.
-        bool awaitsProbes = _heldRound < _revision;
-        bool isToRun = holds && isWanted && !IsCutOff(service.Definition.Spec, here) && (awaitsProbes || !OwesRestart(service));
-        if (isToRun && awaitsProbes && chain.Healthy < chain.Count)
-        {
-            return null;
-        }
-
-        if (chain.NextStop(isToRun ? chain.Healthy : 0) is { } stop)
-        {
-            return stop;
-        }
-
-        if (isToRun && chain.Healthy == chain.Count)
-        {
-            TimeSpan pause = TimeSpan.FromMilliseconds(service.Definition.Spec.CheckEveryMs ?? 0);
-            pause = _failures.IsTrying && pause > s_longestTrial ? s_longestTrial : pause;
-            return _nextCheck > 0 || here.Now >= _actedAt + pause ? (_nextCheck, ResourceAction.Check) : null;
-        }
-
-        bool isConfirmed = _claim == ClaimState.Confirmed;
-        if (Mutants.IsOn(mutations, SupervisorMutations.StartOnUnconfirmedClaim))
-        {
-            isConfirmed = true;
-        }
-
-        bool mayStart = isToRun && isConfirmed && here.WithoutLease is null && (here.Now >= _startAt || _failures.IsTrying)
-            && service.State != ServiceState.AwaitsFencing
-            && ServicePlacement.CopyBeside(service, here.Host.Name) is null;
-        return mayStart ? (chain.Healthy, ResourceAction.Start) : null;
-    }
-
-    private bool IsCutOff(ServiceSpec spec, Surroundings here)
-    {
-        if (Mutants.IsOn(mutations, SupervisorMutations.StopAtOnceWithoutQuorum))
-        {
-            return here.WithoutLease is not null;
-        }
-
-        return spec.NoQuorum == ServiceQuorumPolicy.Stop && here.WithoutLease?.TotalMilliseconds > spec.NoQuorumStopAfterMs;
-    }
-
-    private bool IsOwnTurn(ResourceChain chain, ServiceDocument service, Surroundings here)
-    {
-        bool awaitsChecks = ServicePlacement.Unchecked(here.List, service) is not null;
-        if (Mutants.IsOn(mutations, SupervisorMutations.SkipSearchForCopies))
-        {
-            awaitsChecks = false;
-        }
-
-        if (awaitsChecks || !chain.IsStopped)
-        {
-            _freeSince = null;
-            return !awaitsChecks && chain.MayBeAdopted;
-        }
-
-        List<string> nodes = _failures.IsTrying
-            ? ServicePlacement.RetryOrder(here.List, service)
-            : ServicePlacement.Candidates(here.List, service);
-        bool mayClaim = ServicePlacement.CopyBeside(service, here.Host.Name) is null && !Conditions.BarsStart;
-        int rank = mayClaim ? nodes.IndexOf(here.Host.Name) : -1;
-        _freeSince = rank < 0 ? null : _freeSince ?? here.Now;
-
-        // However many nodes there are, two tries are a turn apart.
-        return _freeSince is { } since && here.Now >= since + (s_turn * (_failures.IsTrying ? rank + 1 : rank));
     }
 
     /// <summary>While another node has a copy too, the end of this one would not let the service start anywhere.</summary>
@@ -324,21 +238,25 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         return _origin == CopyOrigin.FoundEverywhere || ServicePlacement.CopyBeside(service, here.Host.Name) is not null;
     }
 
-    private void Report(ResourceChain chain, ServiceDocument service, Surroundings here, bool isWanted, SupervisorEffects effects)
+    private void Report(
+        ResourceChain chain, ServiceDocument service, Surroundings here, StopReason reason, bool claims,
+        SupervisorEffects effects)
     {
         bool holds = service.Node == here.Host.Name;
-        _freeSince = isWanted && !holds ? _freeSince : null;
-        bool claims = isWanted && !holds && IsOwnTurn(chain, service, here);
-        bool keeps = claims || (holds && (isWanted || !chain.IsStopped || _action is not null));
+        bool isWanted = reason == StopReason.None;
+        bool keeps = claims || (holds && (isWanted || !IsIdle));
         ServicePhase phase = chain.IsBlocked ? ServicePhase.Blocked
-            : !keeps ? (chain.IsStopped && _action is null ? ServicePhase.Stopped : ServicePhase.Found)
+            : !keeps ? (IsIdle ? ServicePhase.Stopped : ServicePhase.Found)
             : !isWanted ? ServicePhase.Stopping
-            : chain.Healthy == chain.Count && !OwesRestart(service) ? ServicePhase.Running
+            : chain.IsWhole && !OwesRestart(service) ? ServicePhase.Running
             : ServicePhase.Starting;
         if (phase != _loggedPhase)
         {
             _loggedPhase = phase;
-            effects.Notes.Add($"{service.Name}: {(claims && _failures.IsTrying ? "is tried again" : Describe(phase))}");
+            string text = claims && reason == StopReason.Unmanaged ? "is unmanaged"
+                : claims && _failures.IsTrying ? "is tried again"
+                : Describe(phase);
+            effects.Notes.Add($"{service.Name}: {text}");
         }
 
         // An older daemon drops the mark, which must not make the report repeat.
@@ -358,7 +276,22 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             Restarted = keeps && _restarted > 0 ? _restarted : null,
             Leaving = _isLingering && !here.HasOlderDaemon ? true : null,
         };
-        condition = Conditions.AddTo(condition, here.Now);
+        condition = Inquiry.AddTo(Conditions.AddTo(condition, here.Now), keeps, here);
+        if (here.HasRules)
+        {
+            condition = _edits.AddTo(condition, chain) with
+            {
+                Unmanaged = keeps && reason == StopReason.Unmanaged ? true : null,
+                Spared = IsSparing && !keeps && chain.MayBeAdopted ? true : null,
+                Empty = holds && keeps && IsEmptyHolder(chain, here) ? true : null,
+                Unusable = keeps ? null : service.Definition.Spec.Resources!.Where((_, at) => chain.Links[at].IsUnusable)
+                    .FirstOrDefault()?.Name,
+            };
+            if (Mutants.IsOn(mutations, SupervisorMutations.ForgetSparedCopy) && here.IsLeaving)
+            {
+                condition = condition with { Spared = null };
+            }
+        }
 
         // A service that is down anyway must not cost a machine at each try.
         bool isTry = _failures.IsTrying;

@@ -12,23 +12,30 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
     private readonly SortedDictionary<string, ServiceRunner> _runners = new(StringComparer.Ordinal);
     private (ServiceList List, ServiceHostDocument Host)? _view;
     private MonotonicTime? _leaseAt;
-    private bool _isLeaving;
+    private Departure _departure;
 
     /// <summary>Whether an action is under way, or a failed stop is to be tried again.</summary>
     public bool IsBusy => _runners.Values.Any(runner => runner.IsActing || runner.IsBlocked);
 
-    /// <summary>Whether this node is known to run and hold no service.</summary>
+    /// <summary>Whether this node is known to hold no service, and to run none but those that it leaves alone.</summary>
     public bool IsEmpty => _view is { } view && view.List.Services.All(service =>
-        service.Node != view.Host.Name && _runners.GetValueOrDefault(service.Name) is { IsStopped: true });
+        service.Node != view.Host.Name && _runners.GetValueOrDefault(service.Name) is { IsDone: true });
 
     /// <summary>Whether this node is known to hold a service.</summary>
     public bool HoldsAny => _view is { } view && view.List.Services.Any(service => service.Node == view.Host.Name);
 
     /// <summary>Whether it offers its node for services, by joining the supervisors' group.</summary>
-    public bool TakesServices => !_isLeaving && _view is { Host.TakesServices: true };
+    public bool TakesServices => _departure == Departure.None && _view is { Host.TakesServices: true };
 
     /// <summary>Whether a service should leave this node as soon as another one reports that it can take it.</summary>
     public bool AwaitsOffer => _runners.Values.Any(runner => runner.Conditions.AwaitsOffer);
+
+    /// <summary>Whether a start waits for the other nodes' reports.</summary>
+    public bool AwaitsLooks => _runners.Values.Any(runner => runner.Inquiry.IsOpen);
+
+    /// <summary>Whether an operator may be at work on a service, so that it matters whether the machine goes down.</summary>
+    public bool LeavesAnyAlone => _runners.Values.Any(runner => runner.IsSparing)
+        || (_view is { } view && view.List.Services.Any(service => service.Definition.Unmanaged == true));
 
     /// <summary>Takes what the daemon has answered.</summary>
     /// <param name="list">The services.</param>
@@ -44,7 +51,8 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
     }
 
     /// <summary>Stops and releases all services, for good.</summary>
-    public void Leave() => _isLeaving = true;
+    /// <param name="machineRunsOn">Whether what an operator works on can run on.</param>
+    public void Leave(bool machineRunsOn = false) => _departure = machineRunsOn ? Departure.Supervisor : Departure.Machine;
 
     public void Finished(string service, ResourceResult result) => _runners[service].Finished(result);
 
@@ -77,7 +85,7 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
             return effects;
         }
 
-        Surroundings here = new(view.List, view.Host, now, hasLease ? null : now - leaseAt, _isLeaving);
+        Surroundings here = new(view.List, view.Host, now, hasLease ? null : now - leaseAt, _departure, IsIdle);
         foreach (ServiceDocument service in view.List.Services)
         {
             if (!_runners.TryGetValue(service.Name, out ServiceRunner? runner))
@@ -102,4 +110,6 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
 
         return effects;
     }
+
+    private bool IsIdle(string service) => _runners.GetValueOrDefault(service) is { IsIdle: true };
 }

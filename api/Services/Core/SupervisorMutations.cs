@@ -2,7 +2,7 @@ namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>Deliberate bugs that the simulation must catch; never set in production.</summary>
 [Flags]
-public enum SupervisorMutations
+public enum SupervisorMutations : long
 {
     None = 0,
     TrustStopUnchecked = 1 << 0,
@@ -31,4 +31,15 @@ public enum SupervisorMutations
     FailBackToFlappingLink = 1 << 25,
     ActWhileUnmanaged = 1 << 26,
     StartAddedUnprobed = 1 << 27,
+    StartOnOldKnowledge = 1L << 40,
+    WaitForSilentNode = 1L << 41,
+    StopWhatIsRepaired = 1L << 42,
+    StartWithoutConditions = 1L << 43,
+    TrustStartUnchecked = 1L << 44,
+    FailWholeForAdded = 1L << 45,
+    KeepRemoved = 1L << 46,
+    SuspendCareForProbes = 1L << 47,
+    StopUnmanagedOnExit = 1L << 48,
+    ForgetSparedCopy = 1L << 49,
+    IgnoreApart = 1L << 50,
 }

@@ -80,7 +80,9 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
 
         if (resource.Unit is { } unit)
         {
-            string option = verb is null ? "--property=ActiveState,ControlGroup,SubState,Job,NRestarts" : "--no-ask-password";
+            string option = verb is null
+                ? "--property=ActiveState,ControlGroup,SubState,Job,NRestarts,LoadState"
+                : "--no-ask-password";
             return [Find(Systemctl), verb ?? "show", option, "--", unit];
         }
 

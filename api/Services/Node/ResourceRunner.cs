@@ -103,7 +103,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
 
             // A failed probe may be excused by the absence of an earlier resource.
             bool seemsStopped = result.Outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable
-                || (result.Outcome == ResourceOutcome.Failed && order.Earlier.Count > 0);
+                || (result.Outcome == ResourceOutcome.Failed && (order.Earlier.Count > 0 || order.IsLook));
             return order.Action == ResourceAction.Probe && seemsStopped && result.Leftover is null
                 ? result with { Leftover = await _kernel.FindAsync(order).ConfigureAwait(false) }
                 : result;
@@ -201,7 +201,11 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         string? reason = Array.FindLast(lines, line => line.StartsWith(ReasonPrefix, StringComparison.Ordinal));
         string otherwise = !hasExited || child.ExitCode == 0 || outcome == ResourceOutcome.NotRunning ? ""
             : $"exit code {child.ExitCode}{(lines.Length == 0 ? "" : $", {lines[^1]}")}";
-        return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise) { IsDegraded = isDegraded };
+        return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise)
+        {
+            IsDegraded = isDegraded,
+            IsUnknownUnit = order.Resource.Unit is not null && lines.Contains("LoadState=not-found"),
+        };
     }
 
     private static async Task<bool> ExitsInRunningTimeAsync(ChildProcess child, TimeSpan timeout)

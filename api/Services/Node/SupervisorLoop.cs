@@ -12,12 +12,15 @@ namespace Cluster.Api.Cli.Supervision;
 /// <summary>The shell of <see cref="Supervisor"/>. Other threads only post inputs, and one loop applies them.</summary>
 internal sealed class SupervisorLoop(
     ApiClient api, IMembershipClient cluster, ResourceRunner runner, ConditionChecker conditions, Presence presence,
-    Action<string, string>? notifySystemd, TextWriter log)
+    Func<Task<bool>> isMachineStopping, Action<string, string>? notifySystemd, TextWriter log)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Evidence, claims and releases are events, and are read at once. All else waits for this.</summary>
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
+
+    /// <summary>While a start waits for the other nodes' reports, the service is down.</summary>
+    private static readonly TimeSpan s_hurry = TimeSpan.FromMilliseconds(30);
 
     private readonly Supervisor _core = new();
     private readonly Channel<Action> _inputs = Channel.CreateUnbounded<Action>();
@@ -32,12 +35,8 @@ internal sealed class SupervisorLoop(
     /// <summary>Exits at once. Services and actions run on, for the next supervisor.</summary>
     public void Exit() => Post(() => _isExiting = true);
 
-    /// <summary>Stops and releases the services, then exits.</summary>
-    public void Leave() => Post(() =>
-    {
-        _core.Leave();
-        _release ??= new ReleaseTimer(BootTime.Now);
-    });
+    /// <summary>Stops and releases the services, then exits. What an operator works on stops only with the machine.</summary>
+    public void Leave() => Post(() => Watch(LeaveAsync(_core.LeavesAnyAlone)));
 
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync()
@@ -62,7 +61,8 @@ internal sealed class SupervisorLoop(
                     return code;
                 }
 
-                tick = tick.IsCompleted ? Task.Delay(s_tick, CancellationToken.None) : tick;
+                bool hurries = _core.AwaitsLooks;
+                tick = tick.IsCompleted || hurries ? Task.Delay(hurries ? s_hurry : s_tick, CancellationToken.None) : tick;
                 input = input.IsCompleted ? _inputs.Reader.WaitToReadAsync(CancellationToken.None).AsTask() : input;
             }
         }
@@ -88,6 +88,7 @@ internal sealed class SupervisorLoop(
         effects.Conditions.ForEach(order => Watch(Task.Run(() => CheckAsync(order))));
         effects.Reports.ForEach(report => Watch(ReportAsync(report.Service, report.Request)));
         _readAt = _core.AwaitsOffer ? MonotonicTime.Min(_readAt, now + (s_tick / 2)) : _readAt;
+        _readAt = _core.AwaitsLooks ? MonotonicTime.Min(_readAt, now + (s_hurry / 2)) : _readAt;
         if (!_isReading && now >= _readAt)
         {
             (_isReading, _readAt) = (true, now + s_poll);
@@ -103,7 +104,7 @@ internal sealed class SupervisorLoop(
 
         if (_core.IsEmpty)
         {
-            log.WriteLine("Exiting: no service runs on this node");
+            log.WriteLine(_core.LeavesAnyAlone ? "Exiting: this node holds no service" : "Exiting: no service runs on this node");
             return ExitCode.Ok;
         }
 
@@ -131,6 +132,16 @@ internal sealed class SupervisorLoop(
         {
             // The next one may arrive in time.
         }
+    }
+
+    private async Task LeaveAsync(bool leavesAnyAlone)
+    {
+        bool machineRunsOn = leavesAnyAlone && !await isMachineStopping().ConfigureAwait(false);
+        Post(() =>
+        {
+            _core.Leave(machineRunsOn);
+            _release ??= new ReleaseTimer(BootTime.Now);
+        });
     }
 
     private async Task ActAsync(ResourceOrder order)

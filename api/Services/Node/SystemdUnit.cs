@@ -36,6 +36,11 @@ internal sealed class SystemdUnit(string name, string text)
 
     public static bool RunsPrograms(string unit) => Path.GetExtension(unit) is ".service" or ".scope";
 
+    /// <summary>Whether systemd is rebooting or powering off the machine. False if it does not answer.</summary>
+    public static async Task<bool> IsMachineStoppingAsync(ResourcePrograms programs) => (await programs
+        .OutputOfAsync(programs.Find(ResourcePrograms.Systemctl), ["show", "--property=SystemState"], s_timeout)
+        .ConfigureAwait(false))?.Trim() == "SystemState=stopping";
+
     /// <returns>Null if systemd does not answer.</returns>
     public static async Task<SystemdUnit[]?> ReadAsync(string[] names, ResourcePrograms programs)
     {

@@ -13,22 +13,29 @@ public static class ServiceCommands
         ServiceList list, string name, ServiceSpec spec, string who, bool isForced, bool isStopped = false)
     {
         ServiceDocument? present = list.Services.FirstOrDefault(each => each.Name == name);
-        if (present is not null && Text(present.Definition.Spec) == Text(spec))
+        IReadOnlyList<string>? apart = spec.Apart;
+        spec = spec with { Apart = null };
+        ulong next = NextRound(list);
+        if (present is null)
+        {
+            return Write(name, 0, new() { Spec = spec, Apart = apart, Enabled = !isStopped, Round = next, Revision = next }, who);
+        }
+
+        ServiceDefinition former = present.Definition;
+        bool abandons = isForced && ServiceEdits.IsRemovalStuck(present);
+        if (Text(former.Spec) == Text(spec) && (former.Apart ?? []).SequenceEqual(apart ?? []) && !abandons)
         {
             return null;
         }
 
-        ulong next = NextRound(list);
-        if (present is null)
-        {
-            return Write(name, 0, new() { Spec = spec, Enabled = !isStopped, Round = next, Revision = next }, who);
-        }
-
-        ServiceDefinition former = present.Definition;
         bool isSame = HasResourcesOf(present, spec);
-        bool keepsAll = isSame
+        bool isLocal = list.FeatureLevel >= Membership.FeatureLevels.Rules && present.Node is not null
+            && ServiceEdits.IsLocal(present, spec, isForced);
+        bool keepsAll = isSame || isLocal
             || (list.FeatureLevel >= Membership.FeatureLevels.ServiceCare && Extends(former.Spec, spec));
-        ServiceDefinition definition = former with { Spec = spec, Revision = isSame ? former.Revision : next };
+        ServiceDocument basis = abandons ? present with { Definition = former with { Removed = null } } : present;
+        ServiceDefinition definition =
+            (isSame && !abandons ? former : ServiceEdits.Revised(basis, spec, next, isLocal)) with { Spec = spec, Apart = apart };
 
         // A new round forgets the last move and the failures, so the service might fail back.
         if (!keepsAll || present.State == ServiceState.Failed || former.Spec.Failback != spec.Failback
@@ -45,18 +52,7 @@ public static class ServiceCommands
 
     /// <summary>Timeouts do not count.</summary>
     public static bool HasResourcesOf(ServiceDocument service, ServiceSpec spec) =>
-        service.Definition.Spec.Resources!.Select(Identity).SequenceEqual(spec.Resources!.Select(Identity));
-
-    /// <summary>For each resource of <paramref name="spec"/>, its former index; -1 if it is new or changed.</summary>
-    public static int[] Origins(ServiceSpec? former, ServiceSpec spec)
-    {
-        List<string> known = [.. (former?.Resources ?? []).Select(Identity)];
-        return [.. spec.Resources!.Select(each => known.IndexOf(Identity(each)))];
-    }
-
-    /// <summary>Whether resources were added, and the former ones are unchanged and in their order.</summary>
-    public static bool Extends(ServiceSpec former, ServiceSpec spec) => spec.Resources!.Count > former.Resources!.Count
-        && Origins(former, spec).Where(at => at >= 0).SequenceEqual(Enumerable.Range(0, former.Resources.Count));
+        service.Definition.Spec.Resources!.Count == spec.Resources!.Count && Extends(service.Definition.Spec, spec);
 
     /// <summary>Begins a round in which the service is to run, on <paramref name="target"/> if one is given.</summary>
     public static Command Start(ServiceList list, ServiceDocument service, string? target, string who) => Write(
@@ -71,11 +67,23 @@ public static class ServiceCommands
     public static Command Unmanage(ServiceDocument service, string who) =>
         Write(service.Name, service.Version, service.Definition with { Unmanaged = true }, who);
 
-    /// <summary>The operator may have started or stopped anything anywhere, so all nodes probe again.</summary>
+    /// <summary>
+    /// The operator may have started or stopped anything anywhere, so all nodes probe again. The operator may also have repaired
+    /// it, so its failures are forgotten, unless it has a sound holder, from which it might then fail back.
+    /// </summary>
     public static Command Manage(ServiceList list, ServiceDocument service, string who)
     {
-        ulong revision = service.Definition.Unmanaged == true ? NextRound(list) : service.Definition.Revision;
-        return Write(service.Name, service.Version, service.Definition with { Unmanaged = null, Revision = revision }, who);
+        ServiceDefinition definition = service.Definition;
+        if (definition.Unmanaged == true)
+        {
+            definition = ServiceEdits.Revised(service, definition.Spec, NextRound(list), isLocal: false);
+            if (service.Node is null || ServicePlacement.HasFailed(service, ServicePlacement.ReportOf(service, service.Node)))
+            {
+                definition = definition with { Round = definition.Revision, MoveTo = null };
+            }
+        }
+
+        return Write(service.Name, service.Version, definition with { Unmanaged = null }, who);
     }
 
     public static Command Remove(ServiceDocument service, string who) =>
@@ -114,6 +122,8 @@ public static class ServiceCommands
 
     private static string Text(ServiceSpec spec) => JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
 
-    private static string Identity(ResourceSpec resource) => JsonSerializer.Serialize(
-        resource with { StartTimeoutMs = null, StopTimeoutMs = null, CheckTimeoutMs = null }, ApiJson.Default.ResourceSpec);
+    /// <summary>Whether the former resources are all there, unchanged and in their order.</summary>
+    private static bool Extends(ServiceSpec former, ServiceSpec spec) =>
+        !ServiceEdits.Without(former.Resources!, spec.Resources!).Any()
+        && ServiceEdits.KeepsOrder(former.Resources!, spec.Resources!);
 }

@@ -22,7 +22,7 @@ public sealed class ServiceMask
     private static readonly HashSet<string> s_harmlessFields =
     [
         "agent", "changedAt", "detail", "moveTo", "name", "node", "nodes", "noQuorum", "onStopFailure", "phase", "prefer",
-        "link", "state", "unit", "unmet", "url", "who",
+        "link", "state", "unit", "unmet", "url", "who", "added", "apart", "placementProblem", "unusable",
     ];
 
     private readonly HashSet<string> _problems = [];
@@ -99,8 +99,8 @@ public sealed class ServiceMask
             new JsonArray(words.Select((word, at) => at == 0 ? word?.DeepClone() : Hide(word)).ToArray()),
         ("parameters", JsonObject map) =>
             Map(map, (key, value) => IsHarmless(agent, key, $"{value}") ? value?.DeepClone() : Hide(value)),
-        ("services" or "definition" or "spec" or "resources" or "reports" or "condition" or "conditions", JsonObject map) =>
-            Map(map, (key, value) => OfField(key, value, $"{map["agent"]}")),
+        ("services" or "definition" or "spec" or "resources" or "reports" or "condition" or "conditions" or "removed",
+            JsonObject map) => Map(map, (key, value) => OfField(key, value, $"{map["agent"]}")),
         (_, JsonObject map) => Map(map, (_, value) => Hide(value)),
         (_, JsonArray list) => new JsonArray(list.Select(each => OfField(name, each, agent)).ToArray()),
         ("problem", JsonValue problem) => OfProblem(problem.ToString()),

@@ -35,7 +35,8 @@ public static class ServiceNotes
             yield return new() { ServiceStarted = new() { Name = service.Name, Node = node } };
         }
 
-        if (!report.Holds && service.Node == node && former is { Current: true, Condition.Phase: not ServicePhase.Stopped })
+        if (!report.Holds && service.Node == node && now.Spared != true
+            && former is { Current: true, Condition.Phase: not ServicePhase.Stopped })
         {
             yield return new() { ServiceStopped = new() { Name = service.Name, Node = node } };
         }

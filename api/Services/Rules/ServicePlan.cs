@@ -74,7 +74,12 @@ public static class ServicePlan
         }
 
         ServiceDocument former = list.Services.FirstOrDefault(each => each.Name == service.Name) ?? service;
-        int[] origins = ServiceCommands.Origins(former.Definition.Spec, service.Definition.Spec);
+        int[] origins = ServiceEdits.Origins(former.Definition.Spec.Resources!, service.Definition.Spec.Resources!);
+        foreach (ResourceSpec removed in ServiceEdits.Unstopped(service))
+        {
+            yield return $"stop {removed.Name} on {holder}";
+        }
+
         foreach (string step in Completing(service, holder, [.. names.Where((_, at) => origins[at] >= 0), .. running]))
         {
             yield return step;
@@ -87,10 +92,14 @@ public static class ServicePlan
         }
     }
 
-    /// <summary>What follows a resource that does not run yet is stopped first, because it may depend on that.</summary>
-    private static IEnumerable<string> Completing(ServiceDocument service, string node, IReadOnlyList<string> running) =>
-        NamesOf(service).SkipWhile(name => running.Contains(name))
+    /// <summary>What follows a needed resource that does not run yet is stopped first, because it may depend on that.</summary>
+    private static IEnumerable<string> Completing(ServiceDocument service, string node, IReadOnlyList<string> running)
+    {
+        IReadOnlyList<string> added = ServiceEdits.Unproven(service);
+        int whole = NamesOf(service).TakeWhile(name => running.Contains(name) || added.Contains(name)).Count();
+        return NamesOf(service).Where((name, at) => at >= whole || !running.Contains(name))
             .Select(name => $"{(running.Contains(name) ? "restart" : "start")} {name} on {node}");
+    }
 
     /// <summary>Among equals the choice depends on the other services, which the same file may change.</summary>
     private static string Target(ServiceDocument service, List<string> candidates)

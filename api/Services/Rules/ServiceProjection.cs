@@ -16,6 +16,11 @@ public static class ServiceProjection
     /// <summary>Why a drained node is unavailable.</summary>
     public const string Drained = "is drained";
 
+    /// <summary>Why a node is unavailable whose supervisor is in no group.</summary>
+    public const string NoSupervisor = "runs no supervisor";
+
+    private const string NotUp = "is not up";
+
     public static ServiceList Of(ClusterState state, string answeredBy) => Copy(state, answeredBy).Value;
 
     /// <summary>Only copies. The first reader of the value parses and judges, on any thread and without the state.</summary>
@@ -49,6 +54,7 @@ public static class ServiceProjection
     private static ServiceHostDocument Host(
         NodeRecord node, ClusterState state, ulong? supervisor, bool isSilent, bool hasOperation)
     {
+        bool isBeingFenced = hasOperation && state.OpenOperation(node.Id, node.Incarnation) is not null;
         return new ServiceHostDocument
         {
             Id = node.Id.Value,
@@ -57,16 +63,18 @@ public static class ServiceProjection
             TakesServices = !node.IsDraining && !node.IsArbiter,
             Consents = supervisor is not null || isSilent,
             Supervisor = supervisor,
+            Responsive = node is { State: NodeLifeState.Up, IsSuspect: false } && !isBeingFenced
+                && (supervisor is not null || (node.IsDraining && !isSilent)),
             OnlyFabricFencing = state.Topology.OnlyCutsOff(node),
             Unavailable = node switch
             {
-                { State: not NodeLifeState.Up } => "is not up",
+                { State: not NodeLifeState.Up } => NotUp,
                 { IsArbiter: true } => Arbiter,
                 { IsDraining: true } => Drained,
                 { IsSuspect: true } => "is suspect",
                 { AwaitsUnfencing: true } => "is not unfenced yet",
-                _ when hasOperation && state.OpenOperation(node.Id, node.Incarnation) is not null => "is being fenced",
-                _ when supervisor is null => isSilent ? "has a hung supervisor" : "runs no supervisor",
+                _ when isBeingFenced => "is being fenced",
+                _ when supervisor is null => isSilent ? "has a hung supervisor" : NoSupervisor,
                 _ => null,
             },
         };
@@ -74,13 +82,14 @@ public static class ServiceProjection
 
     private static Func<ServiceDocument?> Service(SavedService saved, ClusterState state, ServiceHostDocument[] hosts)
     {
-        List<(string Node, ulong Version, bool IsCurrent, string Value)> reports = [];
+        List<(string Node, ulong Version, bool IsCurrent, bool IsFenced, string Value)> reports = [];
         foreach (var report in saved.Reports)
         {
             if (state.FindNode(new NodeId(report.Node)) is { } node)
             {
                 bool mayRun = node.State is NodeLifeState.Up or NodeLifeState.Down;
-                reports.Add((node.Name, report.Version, mayRun && node.Incarnation.Value == report.Incarnation, report.Value));
+                bool isCurrent = mayRun && node.Incarnation.Value == report.Incarnation;
+                reports.Add((node.Name, report.Version, isCurrent, node.State == NodeLifeState.Fenced, report.Value));
             }
         }
 
@@ -108,7 +117,8 @@ public static class ServiceProjection
                 .. from report in reports
                    let condition = Read(report.Value, ApiJson.Default.ServiceCondition)
                    where condition is not null
-                   select new ServiceReportDocument(report.Node, report.Version, report.IsCurrent, condition),
+                   let outlasts = condition.Spared == true && !report.IsFenced
+                   select new ServiceReportDocument(report.Node, report.Version, report.IsCurrent || outlasts, condition),
             ],
         };
     }
@@ -118,11 +128,13 @@ public static class ServiceProjection
         (ServiceState state, string? detail) = StateOf(service, list);
         if (state is ServiceState.AwaitsFencing or ServiceState.Blocked || !IsLeftAlone(service))
         {
-            return service with { State = state, Detail = detail };
+            string? problem = state == ServiceState.Running ? PlacementOutlook.ProblemOf(list, service) : null;
+            return service with { State = state, Detail = detail, PlacementProblem = problem };
         }
 
         // Released clients can't parse a further state.
-        detail = service.Node is null ? "no node holds it, and none will start it" : null;
+        string copy = ServicePlacement.CopyBeside(service, null) is { } node ? $"; it may still run on {node}" : "";
+        detail = service.Node is null ? $"no node holds it, and none will start it{copy}" : null;
         return service with { State = ServiceState.Pending, Unmanaged = true, Detail = detail };
     }
 
@@ -143,7 +155,9 @@ public static class ServiceProjection
             return (ServiceState.Blocked, $"on {stuck.Node}, {stuck.Condition.Problem}");
         }
 
-        string? copy = ServicePlacement.CopyBeside(service, service.Node) is { } node ? $"a copy may run on {node}" : null;
+        string? node = ServicePlacement.CopyBeside(service, service.Node);
+        bool isAway = list.Hosts.Any(host => host.Name == node && host.Unavailable == NotUp);
+        string? copy = node is null ? null : $"a copy may run on {node}{(isAway ? $", which {NotUp}" : "")}";
         if (service.Node is { } holder)
         {
             return StateOn(holder, service, list, copy);
@@ -156,17 +170,20 @@ public static class ServiceProjection
 
         if (ServicePlacement.Unchecked(list, service) is { } silent)
         {
-            return (ServiceState.Pending, $"{silent} has not checked for a running copy yet");
+            return (ServiceState.Pending, $"{silent} {ServicePlacement.NotChecked}");
         }
 
-        if (copy is not null || ServicePlacement.Candidates(list, service).Count > 0)
+        if (ServicePlacement.Objections(list, service).Any(each => each.Text is null))
         {
             return (ServiceState.Pending, copy);
         }
 
         bool hasFailed = service.Reports.Any(
             report => ServicePlacement.HasFailed(service, report) && ServicePlacement.Allows(service, report.Node));
-        return (hasFailed ? ServiceState.Failed : ServiceState.Pending, $"no node can run it: {Reasons(service, list)}");
+        string reasons = $"no node can run it: {Reasons(service, list)}";
+        return hasFailed
+            ? (ServiceState.Failed, copy is null ? reasons : $"it is not tried again while {copy}; {reasons}")
+            : (ServiceState.Pending, copy ?? reasons);
     }
 
     private static (ServiceState State, string? Detail) StateOn(
@@ -185,13 +202,22 @@ public static class ServiceProjection
                 (ServiceState.Failed, $"{holder} is trying it again: {Reasons(service, list)}"),
             { Phase: ServicePhase.Running } own when hasRevision && own.Restarted == wish.Restart => (
                 ServiceState.Running,
-                ServicePlacement.Lack(own) is { } lack ? $"{holder} {lack}; it stays until another node can take it" : null),
+                ServicePlacement.Lack(own) is { } lack ? $"{holder} {lack}; it stays until another node can take it"
+                    : own.Incomplete == true ? OpenEdit(service, list, own, copy)
+                    : null),
             { Phase: ServicePhase.Stopping } => (ServiceState.Stopping, stuck),
+            { Unmet: { } names } => (ServiceState.Starting, stuck ?? $"{holder} does not meet the condition {names}"),
             _ => (
                 ServiceState.Starting,
-                stuck ?? copy ?? (silent is null ? null : $"{silent} has not checked for a running copy yet")),
+                stuck ?? copy ?? (silent is null ? null : $"{silent} {ServicePlacement.NotChecked}")),
         };
     }
+
+    private static string? OpenEdit(ServiceDocument service, ServiceList list, ServiceCondition report, string? copy) =>
+        report.Problem is { } problem ? $"its last edit is not in effect: {problem}"
+        : (copy ?? (ServicePlacement.Unprobed(list, service) is { } node ? $"{node} {ServicePlacement.NotChecked}" : null))
+            is { } reason && ServiceEdits.Unproven(service).Count > 0 ? $"an added resource waits: {reason}"
+        : null;
 
     private static string Reasons(ServiceDocument service, ServiceList list) => LargeCluster.Names(
         [.. from each in ServicePlacement.Objections(list, service)

@@ -60,6 +60,7 @@ public static class ServiceRules
         ],
         Nodes = spec.Nodes is { Count: > 0 } ? spec.Nodes : null,
         Prefer = spec.Prefer is { Count: > 0 } ? spec.Prefer : null,
+        Apart = spec.Apart is { Count: > 0 } ? spec.Apart : null,
         Failback = spec.Failback ?? false,
         Restarts = spec.Restarts ?? 3,
         CheckEveryMs = spec.CheckEveryMs ?? 10_000,
@@ -101,6 +102,12 @@ public static class ServiceRules
         else if (nodes.Count > 0 && prefer.Except(nodes).FirstOrDefault() is { } stranger)
         {
             yield return ("prefer", $"names {stranger}, which is not among 'nodes'");
+        }
+
+        if (spec.Apart is { } apart && (apart.Count > ServiceNames.MaxServices || apart.Distinct().Count() < apart.Count
+            || apart.Any(name => name is null || !ServiceNames.IsName(name))))
+        {
+            yield return ("apart", "must list names of services, each once");
         }
 
         if (spec.Failback == true && prefer.Count == 0)

@@ -45,7 +45,7 @@ internal static partial class ServiceTexts
 
     [GeneratedRegex(
         "^(This node takes (services|no services: .*)"
-        + "|Exiting: (the services keep running|no service runs on this node)"
+        + "|Exiting: (the services keep running|no service runs on this node|this node holds no service)"
         + "|Exiting, although this node may still hold services; they move only once it is fenced or rebooted"
         + $"|{Name}: (is (starting|running|stopping|stopped on this node)|can't be stopped"
         + $"|is unmanaged|is tried again|this node (meets|does not meet) the condition {Name}"

@@ -8,6 +8,9 @@ namespace Cluster.Api.Cli.Tests;
 /// <summary><c>clusterctl service</c>, through the real routes to the real replicated state.</summary>
 public sealed class ServiceCommandTests : IDisposable
 {
+    private const string Disk = "{ agent: Filesystem, parameters: { device: /dev/sdz, directory: /srv/a, fstype: ext4 } }";
+    private const string Second = "{ name: second, agent: IPaddr2, parameters: { ip: 192.0.2.11 } }";
+
     private readonly TemporaryFolder _folder = new();
     private FakeCluster _cluster = new() { FeatureLevel = Membership.FeatureLevels.Understood };
 
@@ -290,13 +293,82 @@ public sealed class ServiceCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_resource_that_is_added_in_front_restarts_those_after_it()
+    public async Task A_resource_that_is_added_in_front_restarts_no_other()
     {
         _cluster.RunWebService();
 
         string text = await ApplyKeysAsync("resources: [{ unit: a }, { agent: IPaddr2, parameters: { ip: 192.0.2.10 } }]");
 
-        Assert.Equal("web was changed.\n  The cluster will restart IPaddr2 on n1.", text);
+        Assert.Equal("web was changed.", text);
+    }
+
+    [Theory]
+    [InlineData("{ unit: a }, " + Disk, "", "stop it first")]
+    [InlineData(Disk + ", { unit: a }, { name: other, agent: IPaddr2, parameters: { ip: 192.0.2.11 } }", "", "stop it first")]
+    [InlineData("{ unit: a }, " + Second, "", "stop it first")]
+    [InlineData("{ unit: a }, " + Second, "--force", "will stop Filesystem on n1")]
+    [InlineData(Disk + ", { unit: a }", "", "will stop second on n1")]
+    public async Task A_running_service_loses_a_resource_unless_that_would_disturb_the_others(
+        string resources, string option, string answer)
+    {
+        _cluster.Supervise("n1");
+        await ApplyKeysAsync($"resources: [{Disk}, {{ unit: a }}, {Second}]");
+        _cluster.ReportWebService("n1", ServicePhase.Running);
+
+        string text = await ApplyKeysAsync($"resources: [{resources}]", option.Length == 0 ? [] : [option]);
+
+        Assert.Contains(answer, text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(13, "db", "needs feature level 14")]
+    [InlineData(14, "web", "names the service itself")]
+    [InlineData(14, "db", "web was created")]
+    public async Task Apart_is_kept_out_of_what_released_programs_parse_strictly(uint level, string other, string answer)
+    {
+        _cluster = new() { FeatureLevel = level };
+        _cluster.Supervise("n1");
+        var prompt = _cluster.OnInspect;
+        _cluster.OnInspect = (member, question) => question.Contains("apart", StringComparison.Ordinal)
+            ? """{"errors":["unknown key"],"warnings":[],"resources":[]}"""
+            : prompt(member, question);
+
+        Assert.Contains(answer, await ApplyKeysAsync($"apart: {other}, resources: [{{ unit: a }}]"), StringComparison.Ordinal);
+        Assert.All(
+            (await _cluster.ReadServicesAsync(default)).Services,
+            service => Assert.True(service.Definition is { Apart: ["db"], Spec.Apart: null }));
+    }
+
+    [Fact]
+    public async Task A_move_waits_for_a_supervisor_that_is_about_to_report()
+    {
+        _cluster.RunWebService();
+        _cluster.Supervise("n3");
+        await using ApiFixture api = await ApiFixture.StartAsync(_cluster);
+        var terminal = new Terminal(api.Address.ToString());
+        int reads = 0;
+        _cluster.OnReadServices = () =>
+        {
+            if (++reads == 3)
+            {
+                _cluster.ReportWebService("n3", ServicePhase.Stopped);
+            }
+        };
+
+        Assert.Equal(0, await terminal.RunAsync(["service", "move", "web", "n3", "--who", "ada"]));
+    }
+
+    [Fact]
+    public async Task A_drain_names_the_service_that_it_stops()
+    {
+        _cluster.Supervise("n1", "n2");
+        await ApplyKeysAsync("nodes: n1, resources: [{ unit: a }]");
+        _cluster.ReportWebService("n1", ServicePhase.Running);
+        await using ApiFixture api = await ApiFixture.StartAsync(_cluster);
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(0, await terminal.RunAsync(["drain", "n1", "--who", "ada"]));
+        Assert.Contains("service web stops, because no other node can run it", terminal.Error, StringComparison.Ordinal);
     }
 
     [Fact]

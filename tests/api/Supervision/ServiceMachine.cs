@@ -21,6 +21,18 @@ internal sealed class ServiceMachine(uint id)
 
     public bool RunsAny => Runs[0] || Runs[1] || Hidden[0] || Hidden[1];
 
+    /// <summary>The names of further resources that run, also of other services. No fault of the machine strikes them.</summary>
+    public HashSet<string> Extras { get; } = [];
+
+    /// <summary>Since when an administrator has had a copy here; null once it ends or the cluster starts on it.</summary>
+    public long? ByHandSince { get => RunsAny ? field : null; set; }
+
+    /// <summary>Since when its daemon has been a member.</summary>
+    public long JoinedAt { get; set; }
+
+    /// <summary>Its supervisor is of a release that knows nothing of level 14.</summary>
+    public bool HasOlderSupervisor { get; set; }
+
     public Supervisor? Core { get; set; }
 
     /// <summary>Its member of the supervisors' group, and the supervisor that has joined.</summary>
@@ -63,6 +75,12 @@ internal sealed class ServiceMachine(uint id)
 
     public bool LacksCondition { get; set; }
 
+    /// <summary>When it has last met the condition.</summary>
+    public long MetConditionAt { get; set; }
+
+    /// <summary>A start of the first resource succeeds, and starts nothing.</summary>
+    public bool StartLies { get; set; }
+
     public bool StartFails { get; set; }
 
     /// <summary>A start exits with 5, as that of Filesystem does without its device.</summary>
@@ -98,6 +116,7 @@ internal sealed class ServiceMachine(uint id)
     {
         Array.Clear(Runs);
         Array.Clear(Hidden);
+        Extras.Clear();
         IsOn = false;
         Core = null;
         Member = null;
@@ -123,7 +142,7 @@ internal sealed class ServiceMachine(uint id)
             case var _ when IsBroken || FailsToSpawn:
                 return ResourceOutcome.Failed;
             case ResourceAction.Start:
-                Runs[resource] |= !StartFails;
+                Runs[resource] |= !StartFails && !(StartLies && resource == 0);
                 return StartFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
             case ResourceAction.Stop:
                 Hidden[resource] = StopLeaks && (Runs[resource] || Hidden[resource]);

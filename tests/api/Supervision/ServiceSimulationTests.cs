@@ -34,6 +34,17 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.FailBackToFlappingLink] = "circles",
         [SupervisorMutations.ActWhileUnmanaged] = "disturbed",
         [SupervisorMutations.StartAddedUnprobed] = "runs twice",
+        [SupervisorMutations.StartOnOldKnowledge] = "stale start",
+        [SupervisorMutations.WaitForSilentNode] = "slow failover",
+        [SupervisorMutations.StopWhatIsRepaired] = "touched",
+        [SupervisorMutations.StartWithoutConditions] = "unverified start",
+        [SupervisorMutations.TrustStartUnchecked] = "unverified start",
+        [SupervisorMutations.FailWholeForAdded] = "disturbed",
+        [SupervisorMutations.KeepRemoved] = "not as defined",
+        [SupervisorMutations.SuspendCareForProbes] = "left down",
+        [SupervisorMutations.StopUnmanagedOnExit] = "touched",
+        [SupervisorMutations.ForgetSparedCopy] = "runs twice",
+        [SupervisorMutations.IgnoreApart] = "not apart",
     };
 
     public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];
@@ -64,6 +75,8 @@ public sealed class ServiceSimulationTests
         .. new StopStory(seed, mutations).Run(),
         .. StandbyStory.Run(seed, mutations),
         .. new CareStory(seed, mutations).Run(),
+        .. new HandworkStory(seed, mutations).Run(),
+        .. new AdminStory(seed, mutations).Run(),
     ];
 
     private static void AssertClean(int first, int count) => Assert.Empty(Enumerable.Range(first, count).SelectMany(

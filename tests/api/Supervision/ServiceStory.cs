@@ -5,6 +5,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Api.Planning.Tests;
 
 /// <summary>One seed: faults for a while, then the checks of liveness. Every third seed has only disturbances.</summary>
+/// <remarks>In every other seed, the preferred node's supervisor neither asks for looks nor answers, as before 0.10.0.</remarks>
 internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
 {
     private const int FaultsMs = 90_000;
@@ -15,6 +16,7 @@ internal sealed class ServiceStory(int seed, SupervisorMutations mutations)
     public List<string> Run()
     {
         bool isGentle = seed % 3 == 0;
+        _world.Machines[0].HasOlderSupervisor = seed % 2 == 0;
         if (seed % 6 == 1)
         {
             // A copy was started by hand, on a machine that is slow to find it.

@@ -9,16 +9,18 @@ namespace Cluster.Api.Planning.Tests;
 
 /// <summary>
 /// Three supervisors on the real replicated state, in virtual time. The log, the failure detector and the fence devices are
-/// models, because the membership's simulator checks the real ones. Every start is checked against all other machines (S11),
+/// models, because the membership's simulator checks the real ones. Every action is checked against all machines (S11),
 /// and every fence of a machine that answers against what its stops have done (L8).
 /// </summary>
-internal sealed class ServiceWorld
+internal sealed partial class ServiceWorld
 {
     public const int StopTimeoutMs = 8000;
     public const int CheckTimeoutMs = 3000;
 
     private const int TickMs = 100;
     private const int ToleranceMs = 6000;
+
+    private static readonly string[] s_names = ["ip", "db"];
 
     private readonly SupervisorMutations _mutations;
     private readonly ClusterState _state;
@@ -136,9 +138,12 @@ internal sealed class ServiceWorld
     private bool Reaches(ServiceMachine machine) =>
         machine.IsOn && Now >= Math.Max(NoQuorumUntil, Math.Max(machine.CutUntil, machine.PausedUntil));
 
-    private ServiceList ViewOf(ServiceMachine machine) => machine.HoldsSlowService
-        ? View with { AnsweredBy = machine.Name, Services = [Web, Web with { Name = "slow", Node = machine.Name }] }
-        : View with { AnsweredBy = machine.Name };
+    private ServiceList ViewOf(ServiceMachine machine) => View with
+    {
+        AnsweredBy = machine.Name,
+        Services = machine.HoldsSlowService ? [Web, Web with { Name = "slow", Node = machine.Name }] : View.Services,
+        FeatureLevel = machine.HasOlderSupervisor ? FeatureLevels.ServiceCare : View.FeatureLevel,
+    };
 
     private void PowerOn(ServiceMachine machine)
     {
@@ -152,7 +157,7 @@ internal sealed class ServiceWorld
         };
         CommandOutcome outcome = Apply(new Command { NodeJoin = join });
         Assert.True(outcome.Accepted, outcome.Detail);
-        (machine.IsOn, machine.Incarnation, machine.SilentMs) = (true, outcome.Id, 0);
+        (machine.IsOn, machine.Incarnation, machine.SilentMs, machine.JoinedAt) = (true, outcome.Id, 0, Now);
         machine.Stops = new StopWitness();
         machine.Core = new Supervisor(_mutations);
     }
@@ -211,10 +216,14 @@ internal sealed class ServiceWorld
         }
 
         SupervisorEffects effects = core.Advance(Time, hasLease);
-        effects.Orders.FindAll(order => order.Service == "web").ForEach(order => Act(machine, core, order));
-        effects.Conditions.ForEach(
-            order => core.Checked(order, !(order.Address is null ? machine.LacksCondition : machine.LacksCarrier)));
-        effects.Reports.ForEach(report => Send(machine, core, report.Request));
+        effects.Orders.FindAll(order => order.Service != "slow").ForEach(order => Act(machine, core, order));
+        foreach (ConditionOrder order in effects.Conditions)
+        {
+            core.Checked(order, !(order.Address is null ? machine.LacksCondition : machine.LacksCarrier));
+        }
+
+        machine.MetConditionAt = machine.LacksCondition ? machine.MetConditionAt : Now;
+        effects.Reports.ForEach(report => Send(machine, core, report.Service, report.Request));
     }
 
     private void KeepPresence(ServiceMachine machine)
@@ -245,6 +254,7 @@ internal sealed class ServiceWorld
         int boot = machine.Boot;
         long began = Now;
         long? timeout = machine.TimeoutOf(order);
+        CheckOrder(machine, order);
         machine.BusyUntil = Math.Max(Now, machine.BusyUntil) + (timeout ?? machine.SlowMs) + Dice.Next(1, 400);
         After(machine.BusyUntil - Now, () =>
         {
@@ -253,7 +263,14 @@ internal sealed class ServiceWorld
                 return;
             }
 
-            int resource = order.Earlier.Count;
+            int resource = Array.IndexOf(s_names, order.Resource.Name);
+            if (resource < 0)
+            {
+                core.Finished(order.Service, new ResourceResult(ActOnExtra(machine, order)));
+                return;
+            }
+
+            machine.ByHandSince = order.Action is ResourceAction.Start ? null : machine.ByHandSince;
             ResourceOutcome outcome = timeout is null ? machine.Act(resource, order.Action) : ResourceOutcome.TimedOut;
             bool wasCalled = !machine.LacksSecret && !machine.FailsToSpawn;
             if (order.Action == ResourceAction.Stop && wasCalled)
@@ -266,7 +283,7 @@ internal sealed class ServiceWorld
                 Actions.Add($"{machine.Name} {(order.Action == ResourceAction.Start ? "start" : "stop")} {order.Resource.Name}");
             }
 
-            if (Machines.Count(each => each.RunsAny) > 1)
+            if (Machines.Count(each => each is { RunsAny: true, ByHandSince: null }) > 1)
             {
                 Violations.Add($"runs twice: at {Now} ms, after {Actions.LastOrDefault()}");
             }
@@ -280,14 +297,14 @@ internal sealed class ServiceWorld
         });
     }
 
-    private void Send(ServiceMachine machine, Supervisor core, ServiceReportRequest request)
+    private void Send(ServiceMachine machine, Supervisor core, string service, ServiceReportRequest request)
     {
-        Command command = ServiceCommands.Report("web", machine.Id, request);
+        Command command = ServiceCommands.Report(service, machine.Id, request);
         int luck = IsRough ? Dice.Next(10) : 9;
         if (machine.Parked is not null || luck == 0)
         {
             machine.Parked?.Add(command);
-            After(1000, () => core.Reported("web", null, request.Incarnation, Time));
+            After(1000, () => core.Reported(service, null, request.Incarnation, Time));
             if (machine.Parked is null)
             {
                 After(Dice.Next(1000, 20_000), () => Apply(command));
@@ -299,7 +316,7 @@ internal sealed class ServiceWorld
         After(TickMs, () =>
         {
             bool isAnswered = Reaches(machine) && Apply(command).Accepted && luck != 1;
-            core.Reported("web", isAnswered ? ViewOf(machine) : null, request.Incarnation, Time);
+            core.Reported(service, isAnswered ? ViewOf(machine) : null, request.Incarnation, Time);
         });
     }
 }

@@ -182,7 +182,7 @@ public sealed partial class SupervisorTests
         _world.Unmanage(true);
         _world.Run(2000);
 
-        Action end = crashes ? N1.PowerOff : N1.Core!.Leave;
+        Action end = crashes ? N1.PowerOff : () => N1.Core!.Leave();
         end();
         _world.Run(30_000);
 

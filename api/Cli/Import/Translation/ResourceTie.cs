@@ -51,6 +51,27 @@ internal sealed record ResourceTie(XElement Constraint, XElement First, XElement
             : [];
     }
 
+    /// <summary>The resources that a colocation of -INFINITY keeps on different nodes; none if it means anything else.</summary>
+    public static List<XElement> KeptApart(XElement constraint, CibDocument cib, ILookup<string?, XElement> resources)
+    {
+        List<XElement> sets =
+            [.. constraint.Elements("resource_set").Select(set => cib.Referenced(set, "id-ref", "resource_set") ?? set)];
+        if (constraint.Name != "rsc_colocation" || CibDocument.Score(constraint) != -PacemakerValues.Infinity
+            || sets.Count > 1 || sets.Elements().Skip(MaxMembers).Any() || constraint.Descendants("rule").Any()
+            || sets.Exists(set => PacemakerValues.Boolean(CibDocument.Text(set, "sequential")) == false)
+            || !sets.Append(constraint).Attributes().All(each => each.Name == "score"
+                ? PacemakerValues.Score(each.Value) == -PacemakerValues.Infinity
+                : IsPlain(each, isOrder: false)))
+        {
+            return [];
+        }
+
+        string?[] ids = sets is [var only]
+            ? [.. only.Elements("resource_ref").Select(each => CibDocument.Text(each, "id"))]
+            : [CibDocument.Text(constraint, "with-rsc"), CibDocument.Text(constraint, "rsc")];
+        return ids.All(resources.Contains) ? [.. ids.Select(id => resources[id].First())] : [];
+    }
+
     private static bool IsPlain(XAttribute option, bool isOrder) => (option.Name.LocalName, option.Value) switch
     {
         ("id" or "first" or "then" or "rsc" or "with-rsc" or "sequential" or "symmetrical", _) => true,

@@ -11,6 +11,7 @@ internal sealed class ResourceTies
     private readonly CibDocument _cib;
     private readonly List<XElement> _resources;
     private readonly ILookup<XElement, ResourceTie> _byResource;
+    private readonly ILookup<XElement, (XElement Constraint, List<XElement> Resources)> _apart;
 
     public ResourceTies(CibDocument cib, PacemakerConfig pacemaker)
     {
@@ -21,7 +22,18 @@ internal sealed class ResourceTies
         List<ResourceTie> ties = [.. pacemaker.Constraints.SelectMany(each => ResourceTie.Of(each, cib, byId))];
         _byResource = ties.Select(tie => (End: tie.First, Tie: tie)).Concat(ties.Select(tie => (End: tie.Then, Tie: tie)))
             .ToLookup(each => Outermost(each.End), each => each.Tie);
+        _apart = (
+            from constraint in pacemaker.Constraints
+            let resources = ResourceTie.KeptApart(constraint, cib, byId).ConvertAll(Outermost)
+            where resources.TrueForAll(RunsOnce)
+            from resource in resources
+            select (Resource: resource, Entry: (constraint, resources))).ToLookup(each => each.Resource, each => each.Entry);
     }
+
+    /// <summary>The colocations that keep a chain away from other groups and primitives, each with those.</summary>
+    public IEnumerable<(XElement Constraint, List<XElement> Others)> ApartFrom(List<XElement> chain) => chain
+        .SelectMany(each => _apart[each]).Where(each => each.Resources.Count(chain.Contains) == 1)
+        .Select(each => (each.Constraint, each.Resources.FindAll(resource => !chain.Contains(resource))));
 
     /// <summary>All outermost resources, with those that must share a node in one list.</summary>
     public IEnumerable<List<XElement>> Chains()
@@ -53,7 +65,11 @@ internal sealed class ResourceTies
         HashSet<XElement> known = [.. chain, .. ClonesOf(chain)];
         bool IsCovered(ResourceTie tie) => known.Contains(Outermost(tie.First)) && known.Contains(Outermost(tie.Then))
             && (tie.IsOrder || RunsOnce(Outermost(tie.Then)));
-        return [.. TiesOf(chain).GroupBy(tie => tie.Constraint).Where(ties => ties.All(IsCovered)).Select(ties => ties.Key)];
+        return
+        [
+            .. TiesOf(chain).GroupBy(tie => tie.Constraint).Where(ties => ties.All(IsCovered)).Select(ties => ties.Key),
+            .. ApartFrom(chain).Select(each => each.Constraint),
+        ];
     }
 
     /// <summary>The primitives of a chain in start order.</summary>

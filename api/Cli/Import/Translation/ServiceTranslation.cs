@@ -22,6 +22,7 @@ internal sealed class ServiceTranslation(
     private readonly ServiceConstraints _constraints = new(cib, pacemaker, cluster);
     private readonly ResourceTies _ties = new(cib, pacemaker);
     private readonly HashSet<XElement> _replacedClones = [];
+    private readonly List<(string Name, List<XElement> Chain)> _added = [];
 
     public void Translate()
     {
@@ -38,6 +39,7 @@ internal sealed class ServiceTranslation(
             }
         }
 
+        _added.ForEach(each => KeepApart(each.Name, each.Chain));
         leftOut.RemoveAll(each => _replacedClones.Contains(each.Resource));
         foreach ((XElement resource, ServiceRefusedException why) in leftOut)
         {
@@ -186,12 +188,43 @@ internal sealed class ServiceTranslation(
         }
 
         cluster.Services[name] = spec with { Resources = [.. members.Select(member => member.WithSecretFiles(cluster))] };
+        _added.Add((name, chain));
         _constraints.Take(locations.Concat(ties));
         _replacedClones.UnionWith(conditions.Clones);
         foreach (Note note in notes.All)
         {
             cluster.Notes.Add(note);
         }
+    }
+
+    /// <summary>The names of the other services are known only once all are translated.</summary>
+    private void KeepApart(string name, List<XElement> chain)
+    {
+        SortedSet<string> apart = new(StringComparer.Ordinal);
+        foreach ((XElement constraint, List<XElement> others) in _ties.ApartFrom(chain))
+        {
+            List<string?> names = others.ConvertAll(string? (other) => _added.Find(each => each.Chain.Contains(other)).Name);
+            apart.UnionWith(names.OfType<string>());
+            (Place place, string label) = (cib.PlaceOf(constraint), $"{CibDocument.Label(constraint)} for service {name}");
+            if (names.Contains(null))
+            {
+                cluster.Notes.ActionNeeded(
+                    place,
+                    label,
+                    "It keeps the service away from a resource that is not imported.",
+                    "If you define that one by hand, name it under 'apart' in services.yaml.");
+            }
+            else
+            {
+                cluster.Notes.Changed(
+                    place,
+                    label,
+                    "It becomes 'apart', which knows no priority: if one node is left, the service that is there keeps it.",
+                    "To give that node to the other one, stop the service that has it.");
+            }
+        }
+
+        cluster.Services[name] = cluster.Services[name] with { Apart = apart.Count > 0 ? apart.ToArray() : null };
     }
 
     // One such pair would make 'service apply' refuse the whole file.

@@ -9,8 +9,10 @@ internal static class ServiceAdvice
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => (view.Services ?? []).SelectMany(About);
 
     public static IEnumerable<AttentionDocument> About(ServiceDocument service) =>
-        new[] { HeldUp(service), Failures(service), Standbys(service), Degraded(service), Unsupervised(service) }
-            .OfType<AttentionDocument>();
+        new[]
+        {
+            HeldUp(service), Failures(service), Standbys(service), Placement(service), Degraded(service), Unsupervised(service),
+        }.OfType<AttentionDocument>();
 
     private static AttentionDocument? HeldUp(ServiceDocument service) => service.State switch
     {
@@ -25,15 +27,24 @@ internal static class ServiceAdvice
             service.Name,
             $"service {service.Name} has failed, and is stopped",
             service.Detail,
-            service.Definition.Spec.Retry == false
-                ? $"fix the cause, then: clusterctl service start {service.Name}"
-                : $"fix the cause; it is tried again within a minute, or at once with: clusterctl service start {service.Name}"),
+            $"before you mount or start any part of it by hand, run: clusterctl service unmanage {service.Name}; otherwise fix "
+                + $"the cause, then {(service.Definition.Spec.Retry == false ? "" : "wait a minute for the next try, or ")}run: "
+                + $"clusterctl service start {service.Name}"),
         _ when service.Unmanaged == true => Advice.Warning(
             AttentionCauses.ServiceUnmanaged,
             service.Name,
             $"service {service.Name} is unmanaged",
-            service.Detail ?? "it is not checked, does not fail over, and holds up a drain or shutdown of its node",
+            service.Detail ?? "it is not checked, does not fail over, and holds up a drain of its node and 'clusterctl shutdown'",
             $"when your work is done, run: clusterctl service manage {service.Name}"),
+        ServiceState.Running when service.Detail is not null && ServiceEdits.ReportOfHolder(service) is { Incomplete: true } own
+            && ServicePlacement.Lack(own) is null => Advice.Warning(
+            AttentionCauses.ServiceDegraded,
+            service.Name,
+            $"service {service.Name} runs, but not as it is defined",
+            service.Detail,
+            ServiceEdits.IsRemovalStuck(service)
+                ? "if the stop keeps failing, end the removed resource by hand, and apply the file again with --force"
+                : "fix the cause, or take the added resource out of the file and apply it again"),
         ServiceState.Running when service.Detail is not null => Advice.Serious(
             AttentionCauses.ServiceUnmet,
             service.Name,
@@ -75,8 +86,16 @@ internal static class ServiceAdvice
             service.Name,
             $"service {service.Name} would not work on {Advice.Few([.. unfit.Select(report => report.Node)])}",
             $"{unfit[0].Node} {ServicePlacement.Lack(unfit[0].Condition)}",
-            "restore the link or the condition there, or leave the node out of the service's 'nodes'");
+            "restore that there, or leave the node out of the service's 'nodes'");
     }
+
+    private static AttentionDocument? Placement(ServiceDocument service) =>
+        service.PlacementProblem is null ? null : Advice.Warning(
+            AttentionCauses.ServiceUnmet,
+            service.Name,
+            $"service {service.Name} can't be placed as it is defined",
+            service.PlacementProblem,
+            "on a node that is to run it, run: systemctl enable --now cluster-services; or correct its 'nodes' or 'apart'");
 
     private static AttentionDocument? Degraded(ServiceDocument service) =>
         service is { State: ServiceState.Running, Node: { } node }

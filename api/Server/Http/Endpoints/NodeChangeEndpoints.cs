@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Joining;
@@ -167,6 +168,14 @@ internal static class NodeChangeEndpoints
         var change = new NodeConfigure { Node = node.Id, Who = RequestBody.Who(body.Who), BasedOn = NodeTag.Asked(request, node.Url) };
         set(change, body.On ?? true);
         what = $"{what} {node.Name}";
+        if (change.Draining)
+        {
+            string? warning = PlacementOutlook.OfDrain(await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false), node.Name);
+            Ok<NodeDocument> drained =
+                await SubmitAsync(what, node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);
+            return TypedResults.Ok(drained.Value! with { Warning = warning });
+        }
+
         if (!change.Maintenance || writer.IsDry)
         {
             return await SubmitAsync(what, node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);

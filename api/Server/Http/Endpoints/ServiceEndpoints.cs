@@ -20,6 +20,10 @@ internal static class ServiceEndpoints
     private const string ReportExample =
         """{"incarnation":12,"basedOn":0,"serviceVersion":40,"holds":false,"condition":{"phase":"stopped","revision":40}}""";
 
+    private const int JoinTries = 40;
+
+    private static readonly TimeSpan s_joinPause = TimeSpan.FromMilliseconds(100);
+
     /// <summary>A list is one object for as long as it is current. Its index alone could recur after a restore.</summary>
     private static readonly ConditionalWeakTable<ServiceList, string> s_tags = [];
 
@@ -42,7 +46,7 @@ internal static class ServiceEndpoints
             .WithName("putService").WithTags("services")
             .WithSummary("Define or change a service")
             .WithDescription("The supervisor of each node that may run it validates it against the agents' metadata. A new "
-                + "service starts at once, as root. Resources can be added at any time, but changed or removed only while it is "
+                + "service starts at once, as root. Resources can be added or removed at any time, but changed only while it is "
                 + "stopped, or with 'force'. The answer lists what the nodes will stop, start or move.")
             .Accepts<ServiceRequest>("application/json")
             .WithMetadata(s_ifMatch, new RequestHeaderMetadata("If-None-Match", "* requires that the service does not exist."))
@@ -221,6 +225,12 @@ internal static class ServiceEndpoints
 
         string what = $"{order} service {Problems.Shown(name)}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
+        for (int tries = 0; order == Order.Moving && tries < JoinTries && AwaitsSupervisor(name, body.Node, list); tries++)
+        {
+            await Task.Delay(s_joinPause, cancellation).ConfigureAwait(false);
+            list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
+        }
+
         ServiceDocument service = Find(name, list);
         RequireVersion(name, list, request);
         if (order is Order.Restarting or Order.Unmanaging)
@@ -243,6 +253,9 @@ internal static class ServiceEndpoints
                 ProblemKinds.WrongState,
                 $"Service {name} can be restarted only while it runs on one node. Nothing was done. 'clusterctl service list' "
                     + $"shows its state, and 'clusterctl service start {name}' starts it."),
+            Order.Restarting when ServiceEdits.ReportOfHolder(service)?.Unmet is { } unmet => throw new ProblemException(
+                ProblemKinds.WrongState,
+                $"Service {name} would not start again: {service.Node} does not meet the condition {unmet}. Nothing was done."),
             Order.Restarting => ServiceCommands.Restart(list, service, who),
             Order.Stopping => ServiceCommands.Stop(service, who),
             _ => ServiceCommands.Start(list, service, target, who),
@@ -263,6 +276,19 @@ internal static class ServiceEndpoints
         _ => "manage",
     };
 
+    /// <summary>Whether a move can't be made only because a supervisor is about to join or report, as after a drain.</summary>
+    private static bool AwaitsSupervisor(string name, string? named, ServiceList list)
+    {
+        ServiceDocument service = Find(name, list);
+        (ServiceHostDocument Host, string? Text)[] targets =
+        [
+            .. ServicePlacement.Objections(list, ServicePlacement.Afresh(service))
+                .Where(each => named is null ? each.Host.Name != service.Node : each.Host.Name == named),
+        ];
+        return targets.All(each => each.Text is not null) && targets.Any(each => each.Text == ServicePlacement.NotChecked
+            || (each.Text == ServiceProjection.NoSupervisor && ServicePlacement.ReportOf(service, each.Host.Name) is not null));
+    }
+
     /// <summary>A node on which the service has failed is taken only if it is named, or no other is left.</summary>
     private static string TargetOf(ServiceDocument service, string? named, ServiceList list)
     {
@@ -272,7 +298,9 @@ internal static class ServiceEndpoints
         ServiceHostDocument? host = list.Hosts.FirstOrDefault(each => each.Name == target);
         string? obstacle = target is null ? "no other node can run it"
             : host is null ? $"there is no node {Problems.Shown(target)}"
-            : ServicePlacement.Objection(next, host) is { } objection ? $"{host.Name} {objection}"
+            : ServicePlacement.Objection(list, next, host) is { } objection ? $"{host.Name} {objection}"
+            : ServicePlacement.ReportOf(service, host.Name)?.Condition is { Unusable: not null } unfit
+                ? $"{host.Name} {ServicePlacement.Lack(unfit)}"
             : !HasCarrier(host.Name) && ServicePlacement.Candidates(list, next).Exists(HasCarrier)
                 ? $"{host.Name} has no carrier for the address"
             : service.Reports.FirstOrDefault(report => report.Node != service.Node

@@ -31,8 +31,23 @@ public sealed class ImportGuideTests
     }
 
     [Theory]
+    [InlineData("<rsc_colocation id='x' rsc='a' with-rsc='g' score='-INFINITY'/>")]
+    [InlineData("<rsc_colocation id='x' rsc='c' with-rsc='a' score='-INFINITY'/>")]
+    [InlineData($"<rsc_colocation id='x' score='-INFINITY'>{Both}</rsc_colocation>")]
+    public void A_colocation_of_minus_infinity_keeps_services_apart(string constraint)
+    {
+        Imported imported = Tied(Units, constraint);
+
+        Assert.Equal(("g", "a"), (Flat(Services(imported)["a"]["apart"]), Flat(Services(imported)["g"]["apart"])));
+        Assert.Contains("knows no priority", imported.Report, StringComparison.Ordinal);
+        Assert.DoesNotContain("Only the constraints", imported.Report, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("<rsc_order first='a' then='g'/>", "ties it")]
-    [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='-INFINITY'/>", "ties it")]
+    [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='-100'/>", "ties it")]
+    [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='-INFINITY' node-attribute='site'/>", "ties it")]
+    [InlineData(Together + "<rsc_colocation rsc='a' with-rsc='g' score='-INFINITY'/>", "ties it")]
     [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='100'/>", "ties it")]
     [InlineData("<rsc_colocation rsc='a' with-rsc='g' score='INFINITY' node-attribute='site'/>", "ties it")]
     [InlineData(Together + "<rsc_order first='a' then='g' first-action='stop'/>", "ties it")]

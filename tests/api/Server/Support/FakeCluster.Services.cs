@@ -8,7 +8,13 @@ namespace Cluster.Api.Server.Tests.Support;
 /// <content>Services, which are made by the commands that supervisors and operators send.</content>
 internal sealed partial class FakeCluster
 {
-    public Task<ServiceList> ReadServicesAsync(CancellationToken cancellation) => Task.FromResult(ReadServices());
+    public Action? OnReadServices { get; set; }
+
+    public Task<ServiceList> ReadServicesAsync(CancellationToken cancellation)
+    {
+        OnReadServices?.Invoke();
+        return Task.FromResult(ReadServices());
+    }
 
     /// <summary>Supervisors join on these nodes, and have nothing against any service.</summary>
     public void Supervise(params string[] names)
@@ -59,6 +65,7 @@ internal sealed partial class FakeCluster
                 Restarts = problem is null ? 0 : 1,
                 Problem = problem,
                 Unmanaged = holds ? web.Definition.Unmanaged : null,
+                Cleared = FeatureLevel >= FeatureLevels.Rules ? web.Definition.Revision : null,
             },
         }));
     }

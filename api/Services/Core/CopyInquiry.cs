@@ -1,0 +1,133 @@
+using Cluster.Api.Contract;
+using Cluster.Consensus;
+
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>
+/// Keeps a service from starting on old knowledge. An operator may have mounted its disk by hand since the nodes last probed it.
+/// So before its first start the holder asks, in its report, and every other supervisor probes again and answers in its own.
+/// A node that is down or suspect is not waited for, and one that stays silent only briefly.
+/// </summary>
+internal sealed class CopyInquiry(SupervisorMutations mutations)
+{
+    private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_slowLook = TimeSpan.FromMilliseconds(400);
+
+    // A supervisor reads the list once a second.
+    private static readonly TimeSpan s_shortWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(10);
+
+    private MonotonicTime _now;
+    private MonotonicTime? _askedAt;
+    private MonotonicTime _freshUntil = MonotonicTime.DistantPast;
+    private ulong? _asks;
+    private ulong _lastAsked;
+    private bool _wasDown;
+
+    // The holder's question, since when it is known, and how far this node has got with it.
+    private (ulong Number, MonotonicTime At) _question;
+    private ulong _begun;
+    private ulong _answered;
+
+    public bool IsOpen { get; private set; }
+
+    /// <summary>Whether the other nodes have just looked. Their reports have what they found.</summary>
+    public bool IsAnswered(Surroundings here)
+    {
+        if (Mutants.IsOn(mutations, SupervisorMutations.StartOnOldKnowledge))
+        {
+            return true;
+        }
+
+        return !here.HasRules || here.Now <= _freshUntil;
+    }
+
+    public void Ask(Surroundings here)
+    {
+        if (!IsOpen && !IsAnswered(here) && here.WithoutLease is null)
+        {
+            _lastAsked = Math.Max(here.List.Index, _lastAsked + 1);
+            (IsOpen, _asks, _askedAt) = (true, _lastAsked, null);
+        }
+    }
+
+    /// <summary>Collects the answers to this node's question.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="here">This node.</param>
+    /// <param name="isStartUnderWay">Whether the start only waits for its conditions, during which the answers stay good.</param>
+    public void Advance(ServiceDocument service, Surroundings here, bool isStartUnderWay)
+    {
+        _wasDown = service.State != ServiceState.Running
+            && (_wasDown || service.State is ServiceState.Failed or ServiceState.Stopped);
+        if (here.WithoutLease is not null || here.Now - _now > s_shortWait)
+        {
+            Withdraw();
+        }
+
+        _freshUntil = isStartUnderWay && _now <= _freshUntil ? here.Now + s_fresh : _freshUntil;
+        _now = here.Now;
+        if (IsOpen && service.Node == here.Host.Name && ServicePlacement.ReportOf(service, service.Node)?.Condition.Asks == _asks)
+        {
+            TimeSpan waited = _now - (_askedAt ??= _now);
+            IsOpen = here.List.Hosts.Any(host => host.Name != here.Host.Name && waited < TimeoutFor(host, service));
+            _freshUntil = IsOpen ? _freshUntil : _now + s_fresh;
+        }
+    }
+
+    public void Withdraw() => (IsOpen, _freshUntil) = (false, MonotonicTime.DistantPast);
+
+    /// <summary>On a node that does not hold the service: has it probed again for the holder's question.</summary>
+    public void Answer(ServiceDocument service, ResourceChain chain, bool isActing)
+    {
+        _asks = IsOpen ? _asks : null;
+        if (service.Node is { } holder && ServicePlacement.ReportOf(service, holder)?.Condition.Asks is { } asked
+            && asked != _question.Number)
+        {
+            _question = (asked, _now);
+        }
+
+        // An action under way has begun before the question.
+        if (_begun != _question.Number && !isActing)
+        {
+            _begun = _question.Number;
+            chain.LookAgain();
+        }
+
+        _answered = chain.IsStale ? _answered : _begun;
+    }
+
+    /// <summary>Adds the question or the answer to a report.</summary>
+    public ServiceCondition AddTo(ServiceCondition condition, bool keeps, Surroundings here) => !here.HasRules ? condition
+        : condition with
+        {
+            Asks = keeps ? _asks : null,
+
+            // A drained node's supervisor is in no group, so only this shows its end.
+            Looked = here is { IsLeaving: true, Host.TakesServices: false } ? null : _answered,
+            Looking = !keeps && _answered != _question.Number && _now - _question.At > s_slowLook ? _question.Number : null,
+        };
+
+    /// <summary>A failover is in a hurry. A stopped or failed service is not, and is more likely to be worked on.</summary>
+    private TimeSpan TimeoutFor(ServiceHostDocument host, ServiceDocument service)
+    {
+        ServiceCondition? report = ServicePlacement.ReportOf(service, host.Name) is { Current: true } own ? own.Condition : null;
+        if (Mutants.IsOn(mutations, SupervisorMutations.WaitForSilentNode) && report is not null && report.Looked != _asks)
+        {
+            return TimeSpan.MaxValue;
+        }
+
+        bool willAnswer = report is null ? host.Supervisor is not null : report.Looked is not null && report.Looked != _asks;
+        if (!willAnswer || !ServicePlacement.IsResponsive(host))
+        {
+            return TimeSpan.Zero;
+        }
+
+        long probesMs = service.Definition.Spec.Resources!.Sum(each => ServiceRules.WithTimeouts(each, null).CheckTimeoutMs ?? 0);
+        return (IsLooking: report?.Looking == _asks, _wasDown) switch
+        {
+            (IsLooking: false, _wasDown: false) => s_shortWait,
+            (IsLooking: true, _wasDown: true) => s_longWait + TimeSpan.FromMilliseconds(probesMs),
+            _ => s_longWait,
+        };
+    }
+}

@@ -1,0 +1,112 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Api.Planning.Tests;
+
+/// <content>What an administrator does by hand, and the checkers of what the cluster may do beside that.</content>
+internal sealed partial class ServiceWorld
+{
+    /// <summary>No look can see what is done by hand between itself and the start.</summary>
+    private const int BlindMs = 4000;
+
+    /// <summary>The resource <c>exporter</c> does not start.</summary>
+    public bool ExporterFails { get; set; }
+
+    /// <summary>The resource <c>exporter</c> does not stop.</summary>
+    public bool ExporterStays { get; set; }
+
+    public ServiceDocument Www => View.Services[1];
+
+    /// <summary>Starts the first resource by hand, as one mounts a disk, or all of them.</summary>
+    public void StartByHand(ServiceMachine machine, bool isWhole = false)
+    {
+        machine.ByHandSince ??= Now;
+        (machine.Runs[0], machine.Runs[1]) = (true, machine.Runs[1] || isWhole);
+    }
+
+    /// <summary>Gives the service the resource <c>exporter</c> at this place, or with null takes it out.</summary>
+    public void Edit(int? place, bool isForced = false)
+    {
+        List<ResourceSpec> resources = [.. Web.Definition.Spec.Resources!.Where(each => each.Name != "exporter")];
+        if (place is { } at)
+        {
+            resources.Insert(at, new ResourceSpec { Name = "exporter", Unit = "exporter", StopTimeoutMs = StopTimeoutMs });
+        }
+
+        if (ServiceCommands.Define(View, "web", Web.Definition.Spec with { Resources = resources }, "ada", isForced) is { } edit)
+        {
+            Apply(edit);
+        }
+    }
+
+    /// <summary>Defines a second service, whose resource has its name.</summary>
+    public void DefineWww(ServiceSpec policies)
+    {
+        ServiceSpec spec = ServiceRules.Normalized(policies with { Resources = [new() { Unit = "www" }] });
+        Assert.True(Apply(ServiceCommands.Define(View, "www", spec, "ada", isForced: false)!).Accepted);
+    }
+
+    /// <summary>Stops the supervisor and then the daemon of a machine that runs on, and starts them after a while.</summary>
+    public void RestartDaemons(ServiceMachine machine, int awayMs)
+    {
+        Supervisor core = machine.Core!;
+        core.Leave(machineRunsOn: true);
+        Require(Until(() => core.IsEmpty), "stalls: a supervisor does not exit");
+        machine.Core = null;
+        Run(2 * TickMs);
+        CommandOutcome left = Apply(new Command { NodeLeave = new() { Node = machine.Id, Incarnation = machine.Incarnation } });
+        Require(left.Accepted, $"stalls: {left.Detail}");
+        After(awayMs, () => PowerOn(machine));
+    }
+
+    public bool IsUp(ServiceMachine machine) =>
+        machine is { IsOn: true, Core: not null } && NodeOf(machine).State == NodeLifeState.Up;
+
+    private void CheckOrder(ServiceMachine machine, ResourceOrder order)
+    {
+        if (order.Service != "web" || order.Action is not (ResourceAction.Start or ResourceAction.Stop))
+        {
+            return;
+        }
+
+        Require(
+            Web.State != ServiceState.Failed || order.Action != ResourceAction.Stop
+                || machine == Holder || machine.ByHandSince is null,
+            $"touched: {machine.Name} stops what an administrator is repairing");
+        if (order.Action == ResourceAction.Stop)
+        {
+            return;
+        }
+
+        Require(
+            Web.Definition.Spec.Conditions is null || Now - machine.MetConditionAt <= 5 * TickMs,
+            $"unverified start: {machine.Name} lacks the condition");
+        Require(!machine.StartLies || order.Resource.Name != "db", $"unverified start: of db on {machine.Name}");
+        Require(
+            machine.RunsAny || !Machines.Any(other => other is { ByHandSince: { } since, HasOlderSupervisor: false }
+                && IsUp(other) && Now - Math.Max(since, other.JoinedAt) > BlindMs),
+            $"stale start: on {machine.Name}, beside a copy that was made by hand");
+    }
+
+    private ResourceOutcome ActOnExtra(ServiceMachine machine, ResourceOrder order)
+    {
+        string name = order.Resource.Name!;
+        if (order.Action is ResourceAction.Probe or ResourceAction.Check)
+        {
+            return machine.Extras.Contains(name) ? ResourceOutcome.Success : ResourceOutcome.NotRunning;
+        }
+
+        bool isStart = order.Action == ResourceAction.Start;
+        Actions.Add($"{machine.Name} {(isStart ? "start" : "stop")} {name}");
+        if (name == "exporter" && (isStart ? ExporterFails : ExporterStays))
+        {
+            return ResourceOutcome.Failed;
+        }
+
+        _ = isStart ? machine.Extras.Add(name) : machine.Extras.Remove(name);
+        Require(Machines.Count(each => each.Extras.Contains(name)) <= 1, $"runs twice: {name}");
+        return ResourceOutcome.Success;
+    }
+}
