@@ -28,6 +28,7 @@ internal sealed class FakeDisk(string path, int blocks = 40)
     /// <summary>Who tries to read or write waits until this is false again.</summary>
     public bool Hangs
     {
+        get => Volatile.Read(ref _hangs);
         set
         {
             lock (_turn)

@@ -8,6 +8,7 @@ internal sealed class PillWorld : ISelfStopper
 {
     public const ulong Life = 17;
     private readonly List<(PillAction Action, TimeSpan At)> _stops = [];
+    private TimeSpan _deadline;
 
     public PillWorld(int devices)
     {
@@ -81,7 +82,7 @@ internal sealed class PillWorld : ISelfStopper
         new PillOptions([.. Disks.Select(disk => disk.Path)], action, TimeSpan.FromSeconds(1)), cluster, "n1", Open, Time);
 
     public Task<FenceResult> Off(PoisonPillAgent? agent = null, SelfFencing? known = null, TimeSpan? deadline = null, string target = "n2") =>
-        (agent ?? Agent()).ExecuteAsync(new FenceRequest(target, FenceAction.Off, deadline ?? TimeSpan.FromSeconds(20)) { SelfFencing = known ?? Known }, CancellationToken.None);
+        (agent ?? Agent()).ExecuteAsync(new FenceRequest(target, FenceAction.Off, _deadline = deadline ?? TimeSpan.FromSeconds(20)) { SelfFencing = known ?? Known }, CancellationToken.None);
 
     /// <summary>On how many devices a message for this life stands.</summary>
     public int Standing(ulong life = Life, int slot = 2) => Disks.Count(disk =>
@@ -98,7 +99,10 @@ internal sealed class PillWorld : ISelfStopper
             () =>
             {
                 eachStep?.Invoke();
-                if (Time.Waiting > 0)
+
+                // The devices are read and written on real threads, which a timeout must not overtake.
+                bool isTimeout = Time.NewestWait == _deadline || Time.NewestWait == TimeSpan.FromSeconds(2);
+                if (Time.Waiting > 0 && (!isTimeout || 2 * Disks.Count(disk => disk.Hangs) >= Disks.Count))
                 {
                     Time.Advance(TimeSpan.FromMilliseconds(250));
                 }

@@ -217,6 +217,16 @@ public sealed class PoisonPillAgentTests
     }
 
     [Fact]
+    public async Task A_stall_of_the_test_uses_none_of_the_attempts_time()
+    {
+        var world = new PillWorld(1);
+        using PillWatcher watcher = Ready(world);
+        world.Disks[0].BeforeWrite = () => Thread.Sleep(1_000);
+
+        Assert.True((await world.RunAsync(world.Off())).Succeeded);
+    }
+
+    [Fact]
     public async Task A_device_that_does_not_hold_what_was_written_counts_for_nothing()
     {
         var world = new PillWorld(1);
