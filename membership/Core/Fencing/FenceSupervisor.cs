@@ -168,11 +168,11 @@ internal sealed class FenceSupervisor(
             care.Ended = begun;
             FenceAttempt last = operation.Attempts[^1];
             int fruitless = AttemptPlanner.FruitlessInARow(operation);
-            care.NextAt = fruitless == 0 || last.Failure == AttemptFailures.Unreported ? now : now + Pause(fruitless, levels);
+            care.NextAt = fruitless == 0 || last.Failure == AttemptFailures.Unreported ? now : now + Pause(fruitless, levels, last.Action);
         }
     }
 
-    private TimeSpan Pause(int failures, int levels)
+    private TimeSpan Pause(int failures, int levels, AttemptAction action)
     {
         if (failures % levels != 0)
         {
@@ -180,7 +180,8 @@ internal sealed class FenceSupervisor(
             return TimeSpan.Zero;
         }
 
-        int doublings = Math.Min((failures / levels) - 1, 20);
+        // The few attempts to switch a node on must outlast a restart of its device.
+        int doublings = Math.Min((failures / levels) - 1, 20) * (action == AttemptAction.SwitchOn ? 2 : 1);
         double pause = settings.Fencing.RetryMin.TotalSeconds * Math.Pow(2, doublings);
         return TimeSpan.FromSeconds(Math.Min(pause, settings.Fencing.RetryMax.TotalSeconds));
     }
