@@ -75,9 +75,9 @@ quorum:
   lastManStanding: false      # a fenced voter that stays down loses its vote, even if no learner can replace it
   lastManStandingWindow: 10s
   twoNode: false              # with two voters, the one that has proven its peer off continues alone; implies waitForAll
-  twoNodeDelay: 10s           # how long the node that is not favoured waits before it fences its peer
+  twoNodeDelay: 10s           # the minimum length of a turn in which one node may fence the other
   # twoNodePriority: weight   # the node label whose numeric value is a node's priority; the higher one does not wait
-  # twoNodeFavoured: n1       # breaks a tie in priority; default: the node with the lower id
+  # twoNodeFavoured: n1       # breaks a tie in priority; default: the node with more services
   noQuorum: freeze            # or stop: lock managers release everything after noQuorumStopAfter
   noQuorumStopAfter: 10s
 

@@ -21,6 +21,11 @@ public sealed partial class NodeRuntime
     private static readonly TimeSpan s_leavePatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_memberPause = TimeSpan.FromMilliseconds(20);
 
+    private volatile bool _waitsForPeer;
+
+    /// <summary>Whether the stop of one of two nodes waits for the other to return or be fenced. That lasts at most 80 s.</summary>
+    public bool WaitsForPeer => _waitsForPeer;
+
     /// <summary>Completes when this node's farewell has taken effect, whoever handed it in. It does not join again; <see cref="StopAsync"/> does the rest.</summary>
     public Task Left => _effects.Left.Task;
 
@@ -194,8 +199,8 @@ public sealed partial class NodeRuntime
         return await commit.ConfigureAwait(false);
     }
 
-    private Task<bool> WaitsToLeaveAsync(CancellationToken cancellation) =>
-        ReadAsync(static (node, now) => node.WaitsToLeave(now), cancellation);
+    private async Task<bool> WaitsToLeaveAsync(CancellationToken cancellation) =>
+        _waitsForPeer = await ReadAsync(static (node, now) => node.WaitsToLeave(now), cancellation).ConfigureAwait(false);
 
     /// <summary>Asks the core, which knows it a moment before <see cref="Left"/> tells.</summary>
     private async Task<bool> HasLeftAsync()

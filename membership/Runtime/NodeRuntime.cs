@@ -129,7 +129,14 @@ public sealed partial class NodeRuntime : IAsyncDisposable
 
             _links.History = LinkHistory.Of(node, node.Log.Status.LastIndex);
             NoteSnapshot(recovered.Snapshot?.Meta);
-            _loop = new NodeLoop(node, Inbox, _effects, timing.Timing, _stalls, Stalled, CoreFailed) { Ticked = _clockRate.Tick };
+            CarrierWatch carrier = new(() => _links.EndPoints, _watches.Own);
+            _loop = new NodeLoop(node, Inbox, _effects, timing.Timing, _stalls, Stalled, CoreFailed) { Ticked = Ticked };
+            void Ticked(MonotonicTime now)
+            {
+                _clockRate.Tick(now);
+                carrier.Tick(node, now);
+            }
+
             _members = new MemberSocketServer(options.MemberSocketPath, new MemberHost(this), _logger);
             _inspector = new Inspector(options.Self, _links, _members, _logger);
             _admission = new JoinAdmission(options.Self, this, _inspector, _ports);

@@ -82,13 +82,13 @@ public sealed record QuorumValues
     /// <summary>With two voters, the one that has proven its peer off continues alone.</summary>
     public bool? TwoNode { get; init; }
 
-    /// <summary>How long the node that is not favoured waits before it fences its peer.</summary>
+    /// <summary>The minimum length of a turn in which one of two nodes may fence the other.</summary>
     public uint? TwoNodeDelayMs { get; init; }
 
-    /// <summary>The node label that holds a numeric priority: in a fence race the higher one does not wait.</summary>
+    /// <summary>The node label that holds a numeric priority: in a fence race the higher one goes first.</summary>
     public string? TwoNodePriority { get; init; }
 
-    /// <summary>The favoured node's name, for equal priorities; empty: the node with the lower id.</summary>
+    /// <summary>The favoured node's name, for equal priorities; empty: the node with more services, or else the lower id.</summary>
     public string? TwoNodeFavoured { get; init; }
 
     /// <summary>What lock managers do without quorum: <c>freeze</c> or <c>stop</c>.</summary>

@@ -135,6 +135,7 @@ internal sealed partial class Daemon
         async Task ExtendUntilAsync(Task done, string status)
         {
             TimeSpan pause = TimeSpan.FromSeconds(10);
+            TimeSpan waited = TimeSpan.Zero;
             while (await Task.WhenAny(done, Task.Delay(pause, CancellationToken.None)).ConfigureAwait(false) != done)
             {
                 // Without quorum the unit's timeout applies, so that a daemon that hangs is still ended.
@@ -142,6 +143,12 @@ internal sealed partial class Daemon
                 {
                     manager.ExtendStop(6 * pause, status);
                 }
+                else if (runtime.WaitsForPeer && waited < 9 * pause)
+                {
+                    manager.ExtendStop(3 * pause, "waiting for the other node to return or be fenced");
+                }
+
+                waited += pause;
             }
         }
     }

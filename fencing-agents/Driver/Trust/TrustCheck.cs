@@ -10,6 +10,7 @@ namespace Cluster.Fencing.Driver;
 internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
 {
     private readonly List<DeviceUse> _uses = [];
+    private volatile bool _hasReachedDevice;
 
     /// <returns>Why the attempt must not begin; null if it may.</returns>
     public async Task<FenceLevelResult?> RunAsync(
@@ -29,6 +30,11 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
             .ToDictionary(pair => pair.First, pair => pair.Second.Refusal!, StringComparer.Ordinal);
         if (refusals.Count == 0)
         {
+            if (_hasReachedDevice)
+            {
+                await runtime.ReadAsync((node, _) => Reached(node), cancellation).ConfigureAwait(false);
+            }
+
             return null;
         }
 
@@ -40,6 +46,12 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
     public async Task<IReadOnlyList<DeviceUse>> UsesAfterAsync(
         DeviceSource source, FenceLevelResult? level, CancellationToken cancellation) =>
         await Task.WhenAll(_uses.Select(use => KeepUnseenAsync(After(use, source, level), cancellation))).ConfigureAwait(false);
+
+    private bool Reached(ClusterNode node)
+    {
+        node.OrderReachedDevices(order);
+        return true;
+    }
 
     private DeviceUse After(DeviceUse use, DeviceSource source, FenceLevelResult? level)
     {
@@ -129,6 +141,18 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         if (await UnboundAsync(source, attempt, device, cancellation).ConfigureAwait(false) is { } unbound)
         {
             return (use, unbound);
+        }
+
+        // Agents retry until their deadline. A device that got its order only then would act in the peer's turn (L9).
+        if (order.IsInTurn && about.Kind == FenceAgentKind.Power)
+        {
+            FenceResult answer = await ReadAsync(attempt.Deadline / 2).ConfigureAwait(false);
+            if (answer.Failure is FenceFailure.Unreachable or FenceFailure.TimedOut)
+            {
+                return (use, FenceResult.Failed(FenceFailure.Unreachable, $"{answer.Detail} It got no order to switch off."));
+            }
+
+            _hasReachedDevice |= answer.Succeeded;
         }
 
         (Distrust? distrust, ReadingStart? start, bool isRetiring) = await runtime.ReadAsync(

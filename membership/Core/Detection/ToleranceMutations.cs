@@ -61,8 +61,23 @@ public enum ToleranceMutations : long
     /// <summary>One of two nodes counts its own stall as its peer's silence (breaks L5).</summary>
     BlamePeerForOwnStall = 1L << 25,
 
-    /// <summary>One of two nodes takes its turn by a tolerance that its peer may not know (both may be powered off).</summary>
+    /// <summary>One of two nodes takes its turn by what its peer may not know (breaks L9).</summary>
     AssumePeerAgrees = 1L << 26,
+
+    /// <summary>One of two nodes begins a new schedule that has no room for its order under way (breaks L9).</summary>
+    RenewTurnsDuringOrder = 1L << 27,
+
+    /// <summary>Two nodes leave no gap between their turns for the rates of their clocks (breaks L9).</summary>
+    TurnsIgnoreClocks = 1L << 28,
+
+    /// <summary>One of two nodes forgets its former daemon's order (breaks L9).</summary>
+    ForgetOrderAtRestart = 1L << 29,
+
+    /// <summary>One of two nodes counts its turns from the arrival of an offer that was delayed (breaks L9).</summary>
+    CountTurnsFromArrival = 1L << 30,
+
+    /// <summary>Two nodes go on together although a device has accepted the order to switch one off (breaks L7).</summary>
+    RecallAcceptedOrder = 1L << 31,
 
     /// <summary>Let a group's deadlines ignore the tolerance, and run while a member's node is suspect (breaks L5).</summary>
     CountWhileSuspect = 1L << 32,

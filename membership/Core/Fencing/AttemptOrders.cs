@@ -14,7 +14,7 @@ namespace Cluster.Membership;
 /// </remarks>
 internal sealed class AttemptOrders(
     MembershipOptions options, SettingsInForce settings, ClusterState state, LeaseGrantor grantor, LeaseHolder holder,
-    AttemptPlanner planner) : IDuty
+    AttemptPlanner planner, TwoNodeStandoff standoff) : IDuty
 {
     /// <summary>How long an agent that was told to stop may take to: what it had sent by then has arrived.</summary>
     private static readonly TimeSpan s_agentStops = TimeSpan.FromSeconds(1);
@@ -90,8 +90,6 @@ internal sealed class AttemptOrders(
             }
             else if (now >= from && IsCountedOn(attempt, now))
             {
-                _waiting.RemoveAt(i);
-                _ordered.Add(new Ordered(id, number));
                 FenceOperation operation = state.FindOperation(id)!;
                 FenceOrder given = new(id, number, operation.NodeName, attempt.Level, attempt.Action, planner.ActionOf(attempt))
                 {
@@ -99,7 +97,12 @@ internal sealed class AttemptOrders(
                     Guard = GuardOf(operation),
                     Sign = StopSigns.For(operation, state) is { } sign && sign.Level == attempt.Level ? sign : null,
                 };
-                host.Order(given, now);
+                if (standoff.TryGive(given, now))
+                {
+                    _waiting.RemoveAt(i);
+                    _ordered.Add(new Ordered(id, number));
+                    host.Order(given, now);
+                }
             }
         }
     }
@@ -133,7 +136,8 @@ internal sealed class AttemptOrders(
     /// </summary>
     private void GiveUpWithoutLease(Ordered order, FenceAttempt attempt, MonotonicTime now, List<(OperationId Operation, uint Attempt)> cancels, Func<Command, ulong> submit)
     {
-        bool isOver = attempt.ExecutorIncarnation != Incarnation.None && !IsCountedOn(attempt, now);
+        bool isOver = attempt.ExecutorIncarnation != Incarnation.None && !IsCountedOn(attempt, now)
+            && !standoff.Continues(order.Operation, order.Attempt, attempt.ExecutorIncarnation);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.ActWithoutLease))
         {
             isOver = false;

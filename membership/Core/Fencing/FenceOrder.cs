@@ -26,4 +26,10 @@ public sealed record FenceOrder(
 
     /// <summary>What this level's devices showed while the target was suspect; null if nothing.</summary>
     public StopSign? Sign { get; init; }
+
+    /// <summary>
+    /// The target may give the same order against this node once <see cref="Deadline"/> has passed. So a device that is reached
+    /// too late to act by then must not get the order (L9).
+    /// </summary>
+    public bool IsInTurn { get; init; }
 }

@@ -17,6 +17,7 @@ internal sealed class PeerDispatcher(
     Listener listener,
     HandoverSteward handovers,
     TwoNodeStandoff standoff,
+    PairTurns turns,
     LogStallWatch stalls,
     CatchUpWatch catchUps)
 {
@@ -44,7 +45,8 @@ internal sealed class PeerDispatcher(
     /// <param name="now">The time.</param>
     public void Receive(MembershipMessage message, Incarnation incarnation, MonotonicTime now)
     {
-        if (message is not Pong { Incarnation.Value: 0 } pong || standoff.NoticeRestart(pong, now))
+        if (message is not (TurnRequest or TurnOffer)
+            && (message is not Pong { Incarnation.Value: 0 } pong || standoff.NoticeRestart(pong, now)))
         {
             // One of two that has lost its disk answers too when it is asked. A voter that is no member yet is heard by its
             // engine.
@@ -70,6 +72,12 @@ internal sealed class PeerDispatcher(
                     contacts.MarkHeard(grant.From, grant.GrantorIncarnation, now);
                 }
 
+                break;
+            case TurnRequest request:
+                turns.Receive(request, now, effects.Messages);
+                break;
+            case TurnOffer offer:
+                turns.Receive(offer, now, effects.Messages);
                 break;
             case ProbeRequest probe:
                 detector.Receive(probe, now);

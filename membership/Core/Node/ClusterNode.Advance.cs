@@ -42,9 +42,10 @@ public sealed partial class ClusterNode
         _reads.Finish(State.AppliedIndex, Effects.Reads);
         NoticePeers();
         StorePoint(now);
-        if (_standoff.KeepsSilent(now))
+        bool isSilent = _standoff.KeepsSilent(now);
+        if (isSilent || _standoff.IsPastRecall)
         {
-            Effects.Messages.Clear();
+            Effects.Messages.RemoveAll(isSilent ? static _ => true : static message => message is not Ping);
             Effects.RaftMessages.Clear();
             Effects.StallMessages.Clear();
         }

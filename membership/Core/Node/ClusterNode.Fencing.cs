@@ -14,6 +14,9 @@ public sealed partial class ClusterNode
         AdvancePaced(now);
     }
 
+    /// <summary>Reports that the devices of an order <see cref="FenceOrder.IsInTurn"/> have answered, and get it now.</summary>
+    public void OrderReachedDevices(FenceOrder order) => _standoff.ReachedDevices(order.Attempt);
+
     /// <summary>Reports what each device of a level answered to a <see cref="PowerQuestion"/>; empty if that failed.</summary>
     public void PowerAnswered(ulong id, IReadOnlyList<DeviceAnswer> answers, MonotonicTime now)
     {
@@ -29,6 +32,9 @@ public sealed partial class ClusterNode
         _kubelets.Answered(probe, isRefusal, now);
         _peerKubelet.Answered(probe, isRefusal, now);
     }
+
+    /// <summary>Reports whether any link to the other nodes has a carrier. One of two nodes without one gives way.</summary>
+    public void NoteCarrier(bool hasCarrier) => _turns.HasCarrier = hasCarrier;
 
     /// <summary>Reports all nodes whose Kubernetes Nodes are cordoned. Their kubelets may be stopped without a limit.</summary>
     public void NoteCordoned(IReadOnlyList<NodeId> nodes) => _kubelets.Cordoned = _peerKubelet.Cordoned = nodes;
@@ -56,7 +62,13 @@ public sealed partial class ClusterNode
     public void DeviceProbed(ReadingStart start, bool isOn, MonotonicTime now)
     {
         Begin(now);
-        _witness.Probed(start, isOn, now);
+
+        // One of two nodes is still a member while its peer switches its supplies off one by one.
+        if (isOn || !_standoff.Attempts.Any(attempt => attempt.Target == start.Target))
+        {
+            _witness.Probed(start, isOn, now);
+        }
+
         Advance(now);
     }
 
@@ -95,6 +107,7 @@ public sealed partial class ClusterNode
             return;
         }
 
+        _standoff.Finished(operation, attempt, outcome);
         SubmitInternal(new Command
         {
             FenceAttemptEnd = new FenceAttemptEnd

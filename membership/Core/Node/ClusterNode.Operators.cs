@@ -52,8 +52,11 @@ public sealed partial class ClusterNode
     /// <summary>In two-node mode without quorum: the peer's name, if <see cref="ConfirmPeer"/> is a way out. Otherwise null.</summary>
     public string? ConfirmablePeer(MonotonicTime now) => _standoff.Confirmable(LocalIncarnation, now)?.Name;
 
-    /// <summary>In two-node mode with a tolerance: the peer while it is silent. Otherwise null.</summary>
+    /// <summary>In two-node mode: the peer while it is silent. Otherwise null.</summary>
     public SilentPeer? SilentPeer(MonotonicTime now) => _standoff.Awaited(now, LocalIncarnation);
+
+    /// <summary>In two-node mode without quorum: the newest attempts on the silent peer, which the ledger can't hold yet.</summary>
+    public IReadOnlyList<PairAttempt> UnrecordedAttempts => _standoff.Attempts;
 
     /// <summary>
     /// In two-node mode: takes a human's word that the silent peer is stopped, upon which this node goes on alone. Without quorum the word can't be committed first; it

@@ -18,6 +18,8 @@ public sealed partial class ClusterNode
     /// <summary>The incarnation that local members belong to: the present one, or the one that is being resumed.</summary>
     public Incarnation LocalIncarnation => _isMember ? Incarnation : _resumer.Pending;
 
+    private NodeId Partner => Log.Configuration.PartnerOf(_options.Self);
+
     /// <summary>Begins to prepare a restart; <see cref="RestartProgressAt"/> reports when the daemon may exit.</summary>
     /// <param name="grace">How long the other nodes are to wait for the next daemon; zero calls the restart off.</param>
     /// <param name="now">The time.</param>
@@ -42,7 +44,7 @@ public sealed partial class ClusterNode
     /// <summary>What the next daemon needs if the other of two nodes fails meanwhile. No input may follow this call.</summary>
     public RestartPoint? RestartPointAt(MonotonicTime now) =>
         _isMember && Own is { IsRestarting: true } own && _standoff.HoldsAllCommits(Incarnation)
-            ? PointUntil(now + own.RestartGrace)
+            ? PointUntil(now + own.RestartGrace) with { Turns = [.. _turns.With(Partner).Bindings] }
             : null;
 
     private RestartPoint PointUntil(MonotonicTime end) => new(
@@ -75,6 +77,7 @@ public sealed partial class ClusterNode
         {
             _continuation = (point.CommitIndex, now + _settings.Timing.LeaseBound);
             _maintenance.Inherited = point;
+            _turns.With(Partner).Bindings = point.Turns;
         }
     }
 
@@ -96,7 +99,7 @@ public sealed partial class ClusterNode
         {
             _continuation = null;
             Log.ContinueInStep(commit, now);
-            _standoff.MetBefore(Log.Configuration.PartnerOf(_options.Self), now);
+            _standoff.MetBefore(Partner, now);
         }
     }
 }

@@ -28,6 +28,7 @@ public sealed partial class ClusterNode
     private readonly KubeletWatch _kubelets;
     private readonly KubeletWatch _peerKubelet;
     private readonly PairMaintenance _maintenance;
+    private readonly PairTurns _turns;
     private readonly TwoNodeStandoff _standoff;
     private readonly FenceSupervisor _supervisor;
     private readonly MemberWatch _members;
@@ -117,9 +118,10 @@ public sealed partial class ClusterNode
         _workloads = new WorkloadSteward(options, State);
         PeerSilence silence = new(options.Self, _settings, State, _dutyLog, _contacts);
         _maintenance = new PairMaintenance(options.Self, _settings, State, _dutyLog, _reads, _grantor, now);
+        _turns = new PairTurns(options, _settings, State, _dutyLog, levels, silence, now);
         _standoff = new TwoNodeStandoff(
             options, _settings, State, _dutyLog, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels,
-            silence, new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet, shutdown, _maintenance);
+            silence, _turns, new ReleasedTurns(options, _settings, State, silence), _inquiry, _peerKubelet, shutdown, _maintenance);
         _stalls = new LogStallWatch(options.Self, _settings, State, _dutyLog, options.Mutations);
         QuorumGuard guard = new(_dutyLog, _settings, State, _stalls);
         _supervisor = new FenceSupervisor(
@@ -143,14 +145,15 @@ public sealed partial class ClusterNode
         _restart = new RestartAnnouncer(options.Self, _settings, State, _dutyLog, _holder);
         _guard = new GuardTeller(options, State);
         _extender = new GuardExtender(State, _holder, IsGuarded);
-        _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
+        _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner, _standoff);
         _evidence = new EvidenceJudge(State, _settings, _witness, listener, options.Mutations, ReportAttempt);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, _dutyLog);
         _stop = new NoQuorumStop(_settings, options);
         _timekeeper = new Timekeeper(
             options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, _dutyLog, now);
         _dispatcher = new PeerDispatcher(
-            options, log, Effects, _contacts, _grantor, _holder, _detector, listener, handovers, _standoff, _stalls, _catchUps);
+            options, log, Effects, _contacts, _grantor, _holder, _detector, listener, handovers, _standoff, _turns, _stalls,
+            _catchUps);
         _waits = new WaitReporter(State, log, _assembly, _stalls, _standoff, groups, _supervisor);
 
         // The order decides that of messages, requests and proposals.
@@ -169,6 +172,7 @@ public sealed partial class ClusterNode
             shutdown,
             _maintenance,
             _standoff,
+            _turns,
             _inquiry,
             new CopyWatch(_settings, State, _dutyLog, _contacts, _grantor),
             _detector,
@@ -309,7 +313,7 @@ public sealed partial class ClusterNode
         if (message.To == _options.Self && message is MembershipMessage own && !State.IsRemoved(message.From))
         {
             _dispatcher.Receive(own, Incarnation, now);
-            AdvanceAfter(message is LeaseRequest or LeaseGrant, now);
+            AdvanceAfter(message is LeaseRequest or LeaseGrant or TurnRequest or TurnOffer, now);
         }
     }
 

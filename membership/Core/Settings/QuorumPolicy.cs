@@ -24,7 +24,7 @@ public sealed record QuorumPolicy
     /// <summary>Of two voters, the one that has proven the other off goes on alone.</summary>
     public bool TwoNode { get; init; }
 
-    /// <summary>How long the side that is not favoured waits before it has the other switched off.</summary>
+    /// <summary>The minimum length of a turn. Beside a released peer: how long the second node delays its first attempt.</summary>
     public TimeSpan TwoNodeDelay { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The label whose number says how much each of two nodes counts: the one that counts more does not wait. Empty: both count alike.</summary>

@@ -41,7 +41,7 @@ internal sealed class HungDiskRetreat(NodeId self, ClusterState state, TargetLev
         IsSilent |= now > _since + s_patience;
     }
 
-    private static bool IsHung(LogStall stall, NodeId node) =>
+    public static bool IsHung(LogStall stall, NodeId node) =>
         stall.Nodes.Any(each => each.Node == node && each.Cause is LogStallCause.LeaderDisk or LogStallCause.FollowerDisk);
 
     private bool CanContinue(NodeId peer) =>

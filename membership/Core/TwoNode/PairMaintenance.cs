@@ -25,7 +25,7 @@ internal sealed class PairMaintenance(
 
     /// <summary>The silence after which the worker continues. Within it, its peer can miss a lease and ask a device.</summary>
     public TimeSpan Wait => TimeSpan.FromTicks(Math.Max(
-        FenceTurns.Tolerated(settings.Timing).Ticks,
+        PairTurns.Tolerated(settings.Timing).Ticks,
         ((2 * settings.Timing.LeaseBound) + (settings.Values.Quorum.TwoNodeDelay / 2)).Ticks));
 
     /// <summary>Whether the peer may have the right to continue without this node.</summary>

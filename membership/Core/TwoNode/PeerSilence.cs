@@ -22,6 +22,49 @@ internal sealed class PeerSilence(NodeId self, SettingsInForce settings, Cluster
     /// <summary>What is left of former silences, in tolerances.</summary>
     public double Debt { get; private set; }
 
+    public bool IsFlapping
+    {
+        get
+        {
+            if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.TolerateFlapping))
+            {
+                return false;
+            }
+
+            return Debt >= SilenceDebt.Max;
+        }
+    }
+
+    /// <summary>For how long after its lease the peer may stay silent. A stall of this process is added (L5).</summary>
+    public TimeSpan AllowedBeyondLease(NodeRecord peer)
+    {
+        MembershipTiming timing = settings.Timing;
+        TimeSpan tolerated = PairTurns.Tolerated(timing) - timing.LeaseBound;
+        if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.RushSilentPeer))
+        {
+            tolerated = TimeSpan.Zero;
+        }
+
+        AllowanceKind kind = SilenceAllowance.Of(peer, state, timing.Tolerance).Kind;
+        if (Mutants.IsOn(state.RestartMutations, RestartMutations.IgnoreGrace) && kind == AllowanceKind.Restart)
+        {
+            kind = AllowanceKind.Tolerance;
+        }
+
+        TimeSpan stalled = Stalled;
+        if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.BlamePeerForOwnStall))
+        {
+            stalled = TimeSpan.Zero;
+        }
+
+        return stalled + kind switch
+        {
+            AllowanceKind.Restart => peer.RestartGrace > tolerated ? peer.RestartGrace : tolerated,
+            AllowanceKind.Fence => TimeSpan.Zero,
+            _ => IsFlapping || peer.State != NodeLifeState.Up ? TimeSpan.Zero : tolerated,
+        };
+    }
+
     /// <summary>This node has another peer, or none.</summary>
     public void Reset(MonotonicTime now) => (Since, Stalled, Debt, _survived) = (now, TimeSpan.Zero, 0, null);
 
@@ -41,7 +84,7 @@ internal sealed class PeerSilence(NodeId self, SettingsInForce settings, Cluster
         }
 
         bool isOwed = SilenceDebt.IsOwed(counted, SilenceAllowance.Of(peer, state, timing.Tolerance).Kind, timing);
-        Debt = FenceTurns.Wrap(SilenceDebt.After(Debt, counted, isOwed, timing.Tolerance));
+        Debt = ReleasedTurns.Wrap(SilenceDebt.After(Debt, counted, isOwed, timing.Tolerance));
         if (length > timing.LeaseBound && !peer.IsRestarting && !(_survived?.Length > length)
             && (counted > length / 2 ? peer : state.FindNode(self)) is { } silent)
         {

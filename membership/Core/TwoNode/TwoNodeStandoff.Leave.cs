@@ -8,8 +8,14 @@ namespace Cluster.Membership;
 /// </content>
 internal sealed partial class TwoNodeStandoff
 {
-    // Covers a fence or the replacement of a hung daemon, and ends before the unit's stop timeout.
+    // Covers the replacement of a hung daemon.
     private static readonly TimeSpan s_leaveWait = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan s_maxLeaveWait = 2 * s_leaveWait;
+
+    // For a device of usual speed, and for the commits after it.
+    private static readonly TimeSpan s_fenceTime = TimeSpan.FromSeconds(10);
+
+    private MonotonicTime _leavesAt = MonotonicTime.DistantPast;
 
     /// <inheritdoc cref="ClusterNode.WaitsToLeave"/>
     public bool WaitsToLeave(bool hasRequests, MonotonicTime now)
@@ -19,27 +25,23 @@ internal sealed partial class TwoNodeStandoff
             return false;
         }
 
-        MonotonicTime since = turns.StoppingSince ??= now;
-
-        // A hung disk stops commits long before it ends the lease.
-        return state.FindNode(Other()) is { State: not NodeLifeState.Left } peer
-            && (hasRequests || !HasQuorum(now))
-            && now < MonotonicTime.Max(since, holder.Deadline) + LeaveWaitFor(peer)
-            && now < since + (2 * s_leaveWait);
-    }
-
-    private TimeSpan LeaveWaitFor(NodeRecord peer) =>
-        turns.MissedBeforeStop(peer) > TimeSpan.Zero && LevelsOf(peer.Id).Count > 0 ? FenceTurns.LateLeaveWait : s_leaveWait;
-
-    /// <summary>As <see cref="YieldsTurn"/>, but it speaks just before its own turn: the peer may be stopping too.</summary>
-    private bool YieldsToStop(MonotonicTime now)
-    {
-        if (Mutants.IsOn(options.RestartMutations, RestartMutations.SpeakWhileStopping))
+        MonotonicTime since = released.StoppingSince ??= now;
+        if (state.FindNode(Other()) is not { State: not NodeLifeState.Left } peer)
         {
             return false;
         }
 
-        return !_partner.IsNone && _phase == Phase.Watching && Missed(now) is { } peer && turns.LeavesWorkTo(peer)
-            && now + (settings.Timing.LeaseBound / 2) < Patience(peer);
+        // It gives way only if it will last until its later turn, because nothing else would fence a peer that hangs.
+        MonotonicTime lastStart = since + s_maxLeaveWait - s_fenceTime;
+        turns.IsStopping = turns.With(peer.Id).NextStart(silence.Since, TimeSpan.Zero, skipsFirst: true) < lastStart;
+        if (turns.AreKept && Opponent(now) is not null && LevelsOf(peer.Id).Count > 0
+            && ActsAt(peer, now) is var at && at < lastStart)
+        {
+            _leavesAt = at + s_fenceTime;
+        }
+
+        // A hung disk stops commits long before it ends the lease.
+        MonotonicTime usual = MonotonicTime.Max(since, holder.Deadline) + (turns.AreKept ? s_leaveWait : ReleasedLeaveWait(peer));
+        return (hasRequests || !HasQuorum(now)) && now < MonotonicTime.Max(usual, _leavesAt) && now < since + s_maxLeaveWait;
     }
 }

@@ -86,7 +86,7 @@ internal sealed partial class TwoNodeStandoff
         && peer.Id == _peer
         && MayAct(_peer, ownLife)
         && !MayBeBehind
-        && (_word is not null || WhyHeldBack(peer, now).Length == 0);
+        && (_word is not null || HasObservedStop(peer) || WhyHeldBack(peer, now).Length == 0);
 
     /// <summary>What was done here is an attempt of an operation that the ledger may still hold back: for a reason that has gone, without a majority to say so.</summary>
     private static FenceHold ReleaseOf(FenceOperation operation, string name) => new()

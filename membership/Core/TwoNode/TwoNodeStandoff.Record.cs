@@ -35,6 +35,14 @@ internal sealed partial class TwoNodeStandoff
         }
     }
 
+    /// <summary>Only the attempt that succeeded enters the ledger, so it names the failures before it.</summary>
+    private string EarlierFailures() => _attempts.FindAll(each => each.Outcome is { Succeeded: false }) switch
+    {
+        [{ Outcome: { } only }] => $" An earlier attempt with {only.Device} failed: {only.Detail}",
+        [.., { Outcome: { } last }] => $" Earlier attempts failed, the last with {last.Device}: {last.Detail}",
+        _ => "",
+    };
+
     /// <summary>Brings into the ledger, step by step, what was intended and observed.</summary>
     private void Record(MonotonicTime now, Incarnation ownLife)
     {
@@ -116,7 +124,7 @@ internal sealed partial class TwoNodeStandoff
                 Attempt = running.Number,
                 Succeeded = true,
                 Evidence = _outcome!.Evidence,
-                Detail = _outcome.Detail,
+                Detail = _outcome.Detail + EarlierFailures(),
                 Device = _outcome.Device,
                 TookMs = (long)_outcome.Took.TotalMilliseconds,
             };

@@ -12,11 +12,28 @@ internal sealed partial class TwoNodeStandoff
     private MonotonicTime _askAgainAt = MonotonicTime.DistantPast;
     private MonotonicTime _mayActUntil = MonotonicTime.DistantPast;
     private bool _hasSpoken;
+    private bool _isAtDevice;
     private bool _hasNoticedRestart;
     private int _callBacks;
 
     /// <summary>A link that lets a message through now and then must not keep both from ever going on: so often a mere word ends a round without the two having a quorum in between.</summary>
     private const int MostCallBacks = 3;
+
+    /// <summary>
+    /// Whether the peer is about to lose its power, whatever is heard of it. This node then sends only pings: with quorum, work
+    /// could move to that peer, and this node could leave.
+    /// </summary>
+    public bool IsPastRecall => _phase == Phase.Ordered && _isAtDevice;
+
+    /// <summary>The devices of an attempt have answered, and get the order now.</summary>
+    public void ReachedDevices(uint attempt)
+    {
+        _isAtDevice |= _phase == Phase.Ordered && attempt == (uint)_intent.Attempt;
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.RecallAcceptedOrder))
+        {
+            _isAtDevice = false;
+        }
+    }
 
     /// <summary>Something was heard of a node.</summary>
     public void Heard(NodeId node, MonotonicTime now)
@@ -26,7 +43,7 @@ internal sealed partial class TwoNodeStandoff
             silence.End(peer, _heard.ContainsKey(node), now);
             inquiry.SilentPeer = NodeId.None;
             kubelet.Forget(node);
-            _hasStoppedInTime = false;
+            (_hasStoppedInTime, _observed) = (false, null);
         }
 
         _heard[node] = now;
@@ -99,8 +116,7 @@ internal sealed partial class TwoNodeStandoff
     private void CallBack(MonotonicTime now, List<(OperationId Operation, uint Attempt)> cancels)
     {
         cancels.Add((default, (uint)_intent.Attempt));
-        pair.NoteStandoff(default, now);
-        _phase = Phase.Watching;
+        Withdraw(now);
         _callBacks++;
     }
 
@@ -119,13 +135,13 @@ internal sealed partial class TwoNodeStandoff
     {
         if (state.FindNode(_partner) is { Kubelet.Length: > 0 } peer && now - silence.Since > kubelet.AskAfter)
         {
-            kubelet.Ask(peer, now, turns.TurnAgainst(peer));
+            kubelet.Ask(peer, now, turns.AreKept ? TimeSpan.Zero : released.TurnAgainst(peer));
         }
     }
 
-    /// <summary>The peer while it has been silent for longer than a lease, if there is a tolerance.</summary>
+    /// <summary>The peer while it has been silent for longer than a lease.</summary>
     private NodeRecord? Missed(MonotonicTime now) =>
-        turns.HasTolerance && HasMet(_partner) && !HasQuorum(now) && now > silence.Since + settings.Timing.LeaseBound
+        AwaitsPeer && HasMet(_partner) && !HasQuorum(now) && now > silence.Since + settings.Timing.LeaseBound
             ? state.FindNode(_partner)
             : null;
 
@@ -137,7 +153,7 @@ internal sealed partial class TwoNodeStandoff
         {
             _partner = other;
             _pairedAt = now;
-            _hasStoppedInTime = false;
+            (_hasStoppedInTime, _observed) = (false, null);
             silence.Reset(now);
         }
     }

@@ -15,10 +15,8 @@ namespace Cluster.Membership;
 /// belongs to none acts only where both have committed an attempt on the other. None acts whose peer's vote is the majority by itself: that one may lead without it, and is never gone on without.</para>
 /// <para>2. It acts only while it has no quorum itself and has heard nothing at all of the peer for as long as a lease can last by any clock; a stall of its own, and that
 /// the two become a pair, count as having heard the peer (L3). Whatever is heard until the peer is proven off withdraws the intent, and calls the agent back: where one switch carries links and
-/// management controllers, both come back at the same moment. So the peer is asked for a sign of life all the time.</para>
-/// <para>3. Of two that lost each other the one that is not favoured waits longer by the delay of the settings, so it is off before its wait is over, unless the
-/// favoured one is gone or its fencing path is: it takes that second failure, or an agent slower than the delay, for both to act. Where neither agent reached anything before the link healed, it takes both of them
-/// to do so before the first sign of life. <see cref="FenceTurns"/> adds the tolerance to both waits.</para>
+/// management controllers, both come back at the same moment. So the peer is asked for a sign of life all the time. Only an order that has reached its device runs to its end.</para>
+/// <para>3. Each order lies within a turn of its own (<see cref="PairTurns"/>), so the two never have orders under way at once (L9).</para>
 /// <para>4. It goes on alone only with evidence that the peer was stopped after the intent was on disk. That a device's fabric was cut is none: the peer would live on.</para>
 /// <para><see cref="PairMaintenance"/> makes the one exception to 4. A <see cref="RestartPoint"/> carries 1 over.</para>
 /// <para>And not again and again: while as many operations as may have begun to act within the governor's window, or the peer's is held back for its failures, it waits.</para>
@@ -35,13 +33,17 @@ internal sealed partial class TwoNodeStandoff(
     FormerLeases former,
     TargetLevels targetLevels,
     PeerSilence silence,
-    FenceTurns turns,
+    PairTurns turns,
+    ReleasedTurns released,
     PowerInquiry inquiry,
     KubeletWatch kubelet,
     ShutdownOrder shutdown,
     PairMaintenance maintenance) : IDuty
 {
+    private const int MaxAttemptsKept = 20;
+
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
+    private readonly List<PairAttempt> _attempts = [];
     private Phase _phase;
     private NodeId _peer;
     private Incarnation _life;
@@ -54,6 +56,7 @@ internal sealed partial class TwoNodeStandoff(
     private string _trouble = "";
     private MonotonicTime _durableAt;
     private MonotonicTime _orderedAt;
+    private MonotonicTime _firstOrderAt = MonotonicTime.DistantPast;
     private MonotonicTime _notBefore = MonotonicTime.DistantPast;
 
     private enum Phase
@@ -66,6 +69,9 @@ internal sealed partial class TwoNodeStandoff(
         LeavingBehind,
     }
 
+    /// <summary>The newest attempts of the present silence, which the ledger can't hold yet.</summary>
+    public IReadOnlyList<PairAttempt> Attempts => _attempts;
+
     /// <summary>What is going on, for people; empty when nothing is.</summary>
     public string Describe(MonotonicTime now, Incarnation ownLife)
     {
@@ -74,7 +80,7 @@ internal sealed partial class TwoNodeStandoff(
         return _phase switch
         {
             Phase.Noted => $"the intent to fence {name} to reach the disk",
-            Phase.Ordered => $"proof that {name} is off: attempt {_intent.Attempt} is in progress",
+            Phase.Ordered => $"proof that {name} is off: attempt {_intent.Attempt} is in progress{trouble}",
             Phase.Proven => $"continuing without {name}, which is proven off{trouble}",
             Phase.Recording => "",
             _ when Other() is { IsNone: false } other && !HasMet(other) && !HasQuorum(now) =>
@@ -130,21 +136,20 @@ internal sealed partial class TwoNodeStandoff(
         }
 
         _mayActUntil = AttemptFailures.IsInDoubt(outcome.Failure) ? _mayActUntil : MonotonicTime.DistantPast;
-        bool isProven = outcome.Succeeded && FailoverRules.ProvesStopped(outcome.Evidence);
-        if (Mutants.IsOn(options.Mutations, MembershipMutations.GoAloneUnproven))
+        _attempts[^1] = _attempts[^1] with { Outcome = outcome };
+        if (ProvesStopped(outcome))
         {
-            isProven = true;
-        }
-
-        if (isProven)
-        {
+            turns.Succeeded(_peer);
             _outcome = outcome;
-            _phase = Phase.Proven;
             _trouble = "";
+
+            // A peer that spoke while its device was at work must first be silent for a lease.
+            (_phase, _observed) = IsPastRecall && _hasSpoken ? (Phase.Watching, (_life, _level, _deadline, outcome)) : (Phase.Proven, _observed);
         }
         else
         {
-            Fail($"attempt {attempt} failed: {(outcome.Succeeded ? $"{Words.Of(outcome.Evidence)} does not prove that it is off" : outcome.Detail)}", now);
+            string why = outcome.Succeeded ? $"{Words.Of(outcome.Evidence)} does not prove that it is off" : outcome.Detail;
+            Fail($"attempt {attempt}{(outcome.Device.Length > 0 ? $" with {outcome.Device}" : "")} failed: {why}", now);
         }
     }
 
@@ -153,12 +158,12 @@ internal sealed partial class TwoNodeStandoff(
         Incarnation ownLife = host.LocalIncarnation;
         NotePair(now);
         Retreat(host.Stall, now);
-        turns.IsResuming = host.IsResuming;
+        released.IsResuming = host.IsResuming;
         _hasNoticedRestart = _hasNoticedRestart && !HasQuorum(now);
-        turns.NoticeSettings(log.Status.IsLeader, log.Status.IsLeader ? log.Status.ConfirmedAt : holder.GrantedAsOf, now);
+        released.NoticeSettings(log.Status.IsLeader, log.Status.IsLeader ? log.Status.ConfirmedAt : holder.GrantedAsOf, now);
         silence.Record(HasQuorum(now), now, host.Submit);
         inquiry.SilentPeer = Opponent(now) is { } peer && MayAct(peer.Id, ownLife)
-            && (turns.HasTolerance || state.FindNode(options.Self) is { IsMaintained: true })
+            && (AwaitsPeer || state.FindNode(options.Self) is { IsMaintained: true })
                 ? peer.Id
                 : NodeId.None;
         _hasStoppedInTime |= inquiry.PeerSign is not null && maintenance.IsInTime(now);
@@ -178,22 +183,25 @@ internal sealed partial class TwoNodeStandoff(
                 break;
             case Phase.Noted when !MayStillAct(now, ownLife):
                 // The link has healed before anything was done, or what was learned meanwhile holds it back.
-                pair.NoteStandoff(default, now);
-                _phase = Phase.Watching;
+                Withdraw(now);
                 _word = null;
                 break;
             case Phase.Noted when log.Status.DurableStandoff == _intent && _word is not null:
                 _durableAt = now;
                 TakeWord();
                 break;
+            case Phase.Noted when log.Status.DurableStandoff == _intent && _observed?.Life == _life:
+                _durableAt = now;
+                TakeObserved();
+                break;
             case Phase.Noted when log.Status.DurableStandoff == _intent:
                 Order(host, now);
                 break;
-            case Phase.Ordered when HasMetAgain(now):
+            case Phase.Ordered when !IsPastRecall && HasMetAgain(now):
                 CallBack(now, host.Effects.FenceCancels);
                 break;
             case Phase.Ordered when now > _orderedAt + _deadline + s_reportGrace:
-                Fail($"attempt {_intent.Attempt} was not reported in time", now);
+                Finished((uint)_intent.Attempt, Unreported(now), now);
                 break;
             case Phase.Proven:
                 GoAlone(now);
@@ -217,19 +225,50 @@ internal sealed partial class TwoNodeStandoff(
             _delayMs = null;
             _trouble = "";
             _callBacks = HasQuorum(now) ? 0 : _callBacks;
-            if (!log.Status.DurableStandoff.IsNone && HasQuorum(now))
+            if (HasQuorum(now))
+            {
+                _attempts.Clear();
+            }
+
+            if (!log.Status.DurableStandoff.IsNone && HasQuorum(now) && !HasCommittedAttempt)
             {
                 // Of a former life of this process, or of a round that was overtaken: the two have met.
-                pair.NoteStandoff(default, now);
+                Withdraw(now);
             }
 
             return;
         }
 
-        bool hasTurn = MayAct(peer.Id, ownLife) && LevelsOf(peer.Id).Count > 0 && now >= Patience(peer) + Delay(peer) && now >= _notBefore;
-        if (hasTurn && WhyHeldBack(peer, now).Length == 0)
+        if (MayAct(peer.Id, ownLife) && (HasObservedStop(peer) ? !MayBeBehind : IsDue(peer, now)))
         {
             Note(peer, now);
+        }
+    }
+
+    private bool IsDue(NodeRecord peer, MonotonicTime now) =>
+        LevelsOf(peer.Id).Count > 0 && !AwaitsReport(now) && now >= ActsAt(peer, now) && WhyHeldBack(peer, now).Length == 0;
+
+    private AttemptOutcome Unreported(MonotonicTime now) => new(
+        false, Evidence.None, AttemptFailures.Unreported, "it was not reported in time", string.Join(", ", _level.Devices),
+        now - _orderedAt);
+
+    private bool ProvesStopped(AttemptOutcome outcome)
+    {
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.GoAloneUnproven))
+        {
+            return true;
+        }
+
+        return outcome.Succeeded && FailoverRules.ProvesStopped(outcome.Evidence);
+    }
+
+    /// <summary>The intent stays on disk while a device may still act on it, so that a next daemon knows of that.</summary>
+    private void Withdraw(MonotonicTime now)
+    {
+        _phase = Phase.Watching;
+        if (now >= turns.BusyUntil(_partner))
+        {
+            pair.NoteStandoff(default, now);
         }
     }
 
@@ -311,46 +350,59 @@ internal sealed partial class TwoNodeStandoff(
 
     private string Waiting(NodeRecord peer, MonotonicTime now)
     {
-        string none = targetLevels.Of(peer.Id).Count == 0
-            ? "no fencing level is configured for it"
-            : "its fencing levels only cut it off, which does not prove that it is stopped";
-        string why = MayBeBehind ? $"{MayHaveContinued}; bring it back, by a power cycle if it hangs"
-            : LevelsOf(peer.Id).Count == 0 ? $"{none}; bring it back, or make sure that it is off and confirm that"
-            : _trouble.Length > 0 ? $"{_trouble}; bring it back, or make sure that it is off and confirm that"
-            : WhyHeldBack(peer, now) is { Length: > 0 } held ? $"{held}; bring it back, or make sure that it is off and confirm that"
-            : peer.IsRestarting && now < Patience(peer) ? "its daemon is restarting"
-            : now < Patience(peer) && turns.HasTolerance
-                ? $"it is fenced after {(Patience(peer) - silence.Since).TotalSeconds:0} s of silence, or once it is reported off"
-            : now < Patience(peer) + Delay(peer) ? "the other node is favoured and may fence first"
-            : "fencing is about to start";
-        return $"{peer.Name} to come back{(MayBeBehind ? "" : " or to be proven off")}: {why}";
+        const string WayOut = "bring it back, or make sure that it is off and confirm that";
+        if (MayBeBehind)
+        {
+            return $"{peer.Name} to come back: {MayHaveContinued}; bring it back, by a power cycle if it hangs";
+        }
+
+        MonotonicTime at = ActsAt(peer, now);
+        string why = WhyHeldBack(peer, now) switch
+        {
+            _ when targetLevels.Of(peer.Id).Count == 0 => $"no fencing level is configured for it; {WayOut}",
+            _ when LevelsOf(peer.Id).Count == 0 =>
+                $"its fencing levels only cut it off, which does not prove that it is stopped; {WayOut}",
+            _ when at == MonotonicTime.DistantFuture => $"the two lost contact before they had agreed on turns to fence; {WayOut}",
+            _ when _trouble.Length > 0 => $"{_trouble}; the next attempt begins in {Math.Max(0, (at - now).TotalSeconds):0} s; {WayOut}",
+            { Length: > 0 } held => $"{held}; {WayOut}",
+            _ when AwaitsReport(now) => "a committed attempt is in progress",
+            _ when peer.IsRestarting && now < Patience(peer) => "its daemon is restarting",
+            _ when now < Patience(peer) && settings.Timing.Tolerance > TimeSpan.Zero =>
+                $"it is fenced after {(at - silence.Since).TotalSeconds:0} s of silence, or once it is reported off",
+            _ when now < at => $"the other node is favoured and may fence first; this node's turn begins in {(at - now).TotalSeconds:0} s",
+            _ => "fencing is about to start",
+        };
+        return $"{peer.Name} to come back or to be proven off: {why}";
     }
 
     private void Order(IDutyHost host, MonotonicTime now)
     {
-        IReadOnlyList<FenceLevel> levels = LevelsOf(_peer);
-        if (levels.Count == 0)
+        NodeRecord peer = state.FindNode(_peer)!;
+        if (NextLevel(_peer) is not { } level || InTurn(peer, now, now) > now)
         {
-            // A change of the devices came in between.
-            pair.NoteStandoff(default, now);
-            _phase = Phase.Watching;
+            // A change of the devices came in between, or the disk took the rest of the turn.
+            Withdraw(now);
             return;
         }
 
         StopSign? sign = inquiry.PeerSign;
-        int first = levels.Count(level => level.Number < sign?.Level);
-        _level = levels[(first + _failures) % levels.Count];
+        _level = level;
         _deadline = targetLevels.DeadlineOf(_level, AttemptAction.SwitchOff, _peer);
         _durableAt = now;
         _orderedAt = now;
         _mayActUntil = now + _deadline;
-        _hasSpoken = false;
+        turns.Ordered(_peer, now + _deadline);
+        _firstOrderAt = _firstOrderAt > silence.Since ? _firstOrderAt : now;
+        _attempts.RemoveRange(0, Math.Max(0, _attempts.Count + 1 - MaxAttemptsKept));
+        _attempts.Add(new PairAttempt(options.Self, _peer, (uint)_intent.Attempt, level, log.WallClockMs));
+        (_hasSpoken, _isAtDevice) = (false, false);
         _phase = Phase.Ordered;
         FenceOrder order = new(
-            default, (uint)_intent.Attempt, state.FindNode(_peer)!.Name, _level.Number, AttemptAction.SwitchOff, _deadline)
+            default, (uint)_intent.Attempt, peer.Name, _level.Number, AttemptAction.SwitchOff, _deadline)
         {
             Devices = _level.Devices,
             Sign = sign?.Level == _level.Number ? sign : null,
+            IsInTurn = turns.AreKept && sign is null,
 
             // A watchdog that is not petted without a lease stops both of two that lost each other: nobody may count on the peer's and go on.
             Guard = new TargetGuard(_life, TimeSpan.Zero, settings.Timing.LeaseBound, settings.Timing.ClockRateBound),

@@ -160,6 +160,9 @@ internal sealed class PeerLinks : IAsyncDisposable
     /// <summary>The first address at which this node listens.</summary>
     public EndPoint EndPoint => _listeners.EndPoints[0];
 
+    /// <summary>All addresses at which this node listens.</summary>
+    public IReadOnlyList<IPEndPoint> EndPoints => _listeners.EndPoints;
+
     /// <inheritdoc cref="LoopbackCheck.Found"/>
     public string? LoopbackListener => _loopback.Found;
 

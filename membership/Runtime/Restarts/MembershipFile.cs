@@ -66,6 +66,9 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
                     ? new(
                         new(point.Term), new(point.LastIndex), new(point.CommitIndex), new(point.ValidUntilNs),
                         TimeSpan.FromTicks(point.WaitTicks))
+                    {
+                        Turns = TurnsOf(point),
+                    }
                     : null;
             }
 
@@ -186,6 +189,23 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
     [LoggerMessage(1100, LogLevel.Warning, "Can't write {Path}: {Problem}; a restart of clusterd would lose this node's locks")]
     private static partial void LogNotWritten(ILogger logger, string path, string problem);
 
+    private static KeptTurns KeptOf(TurnBinding turns) => new()
+    {
+        Terms = Wire.PeerCodec.TermsOf(turns.Schedule),
+        EarliestNs = turns.Earliest.Nanoseconds,
+        LatestNs = turns.Latest.Nanoseconds,
+    };
+
+    private static TurnBinding[] TurnsOf(KeptPoint point)
+    {
+        TurnBinding[] turns =
+        [
+            .. point.Turns.Select(
+                each => new TurnBinding(Wire.PeerCodec.ScheduleOf(each.Terms), new(each.EarliestNs), new(each.LatestNs))),
+        ];
+        return Array.TrueForAll(turns, each => each.Schedule.IsValid) ? turns : [];
+    }
+
     /// <summary>A daemon that has executed itself again is the same process; any other must have ended.</summary>
     private bool IsOwn(KeptNode found) =>
         (found.BootId, found.DataDirectory) == (_kept.BootId, _kept.DataDirectory)
@@ -211,6 +231,7 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
                 CommitIndex = point.CommitIndex.Value,
                 ValidUntilNs = point.ValidUntil.Nanoseconds,
                 WaitTicks = point.Wait.Ticks,
+                Turns = { point.Turns.Select(KeptOf) },
             };
             Save();
         }

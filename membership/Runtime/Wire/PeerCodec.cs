@@ -94,6 +94,12 @@ internal static partial class PeerCodec
                     Incarnation = answer.Incarnation.Value,
                 };
                 break;
+            case TurnRequest request:
+                envelope.TurnAsk = AskOf(request);
+                break;
+            case TurnOffer offer:
+                envelope.TurnAnswer = AnswerOf(offer);
+                break;
             default:
                 PutStall(envelope, message);
                 break;
@@ -144,6 +150,8 @@ internal static partial class PeerCodec
             new NodeId(envelope.ProbeResult.Target),
             envelope.ProbeResult.Probe,
             new Incarnation(envelope.ProbeResult.Incarnation)),
+        PeerEnvelope.KindOneofCase.TurnAsk => RequestFrom(envelope.TurnAsk, from, to),
+        PeerEnvelope.KindOneofCase.TurnAnswer => OfferFrom(envelope.TurnAnswer, from, to),
         _ => StallFrom(envelope, from, to),
     };
 

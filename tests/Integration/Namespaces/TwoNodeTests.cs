@@ -114,6 +114,6 @@ public class TwoNodeTests(ITestOutputHelper output)
 
         return await NamespacedCluster.StartAsync(
             2, output.WriteLine, cuts,
-            change: options => options with { MoreConfiguration = Settings, Tolerance = TimeSpan.Zero });
+            change: options => options with { MoreConfiguration = Settings, Tolerance = TimeSpan.Zero, AttemptDeadline = "5s" });
     }
 }

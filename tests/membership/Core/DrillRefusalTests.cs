@@ -23,12 +23,12 @@ public sealed class DrillRefusalTests
     }
 
     [Fact]
-    public void Two_node_mode_is_on()
+    public void Two_node_mode_is_no_reason()
     {
         Settings settings = new() { Timing = new TimingSettings(), Quorum = new() { TwoNode = true, WaitForAll = true } };
         CommandOutcome set = _bench.Driver.Apply(new Command { SettingsChange = new() { Who = "ann", Settings = settings } });
         Assert.True(set.Accepted, set.Detail);
-        AssertRefused(OutcomeCode.WouldLoseQuorum, "two-node mode");
+        Assert.Null(DrillRules.WhyNotSpared(_bench.Driver.State.FindNode("n3")!, _bench.Driver.State));
     }
 
     [Fact]

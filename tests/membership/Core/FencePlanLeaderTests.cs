@@ -71,7 +71,8 @@ public sealed class FencePlanLeaderTests
 
         driver.Hear(2);
         StandoffPlan plan = PlanFor(driver, 2).Standoff!;
-        Assert.Equal((new NodeId(1), isFirst, isFirst ? TimeSpan.Zero : policy.TwoNodeDelay), (plan.By.Id, plan.HasFirstTurn, plan.TurnDelay));
+        Assert.Equal((new NodeId(1), isFirst), (plan.By.Id, plan.HasFirstTurn));
+        Assert.Equal(isFirst ? 0 : 4.94, plan.TurnDelay.TotalSeconds, 0.01);
         Assert.Equal(plan.Silence + plan.TurnDelay + TimeSpan.FromSeconds(0.7 + 4 + 4), plan.WorstCase);
         MonotonicTime silentSince = driver.Now;
         TwoNodeTests.Lose(driver);

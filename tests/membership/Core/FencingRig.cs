@@ -14,11 +14,13 @@ internal sealed class FencingRig
 
     public FencingRig(
         int size = 2, uint favoured = 1, ToleranceMutations mutations = default, RestartMutations work = default,
-        bool watchdogs = true, string kubelet = "", double delay = 4)
+        bool watchdogs = true, string kubelet = "", double delay = 4, int fenceLevels = 2,
+        uint level = FeatureLevels.Understood)
     {
-        Dictionary<NodeId, IReadOnlyList<int>> levels = new() { [new(1)] = [1, 2], [new(2)] = [1, 2], [new(3)] = [1, 2] };
+        int[] numbers = [.. Enumerable.Range(1, fenceLevels)];
+        Dictionary<NodeId, IReadOnlyList<int>> levels = new() { [new(1)] = numbers, [new(2)] = numbers, [new(3)] = numbers };
         QuorumPolicy two = new() { TwoNode = true, TwoNodeDelay = TimeSpan.FromSeconds(delay), TwoNodeFavoured = new(favoured) };
-        Cluster = new StallCluster(size, TimingOf(6), mutations: mutations, configure: options => options with
+        Cluster = new StallCluster(size, TimingOf(6), level, mutations, configure: options => options with
         {
             Quorum = size == 2 ? two : options.Quorum,
             SelfFencing = TimeSpan.FromSeconds(size > 2 && watchdogs ? 15 : 0),
@@ -46,6 +48,10 @@ internal sealed class FencingRig
 
     public List<PowerQuestion> Questions { get; } = [];
 
+    /// <summary>Whether each of two nodes has had an order within its deadline at the same moment.</summary>
+    public bool HaveOrdersOverlapped => Orders.Exists(one => Orders.Exists(other =>
+        one.By != other.By && one.At <= other.At && other.At < one.At + one.Order.Deadline.TotalSeconds));
+
     public Machine this[int node] => Cluster.Machines[node - 1];
 
     public void Run(double seconds) => Cluster.Run(seconds);
@@ -70,6 +76,17 @@ internal sealed class FencingRig
     public double FirstOrderOf(int node) => Orders.First(each => each.By == this[node]).At;
 
     public void Submit(Command command) => Cluster.Leader.Node.Submit(command, Cluster.Now);
+
+    public void HoldService(string name, int node, double waits = 1)
+    {
+        Submit(new Command { ServiceWrite = new() { Name = name, Value = "{}", Who = "ann" } });
+        Run(0.2);
+        ServiceReport claim = new() { Name = name, Node = (uint)node, Incarnation = this[node].Node.Incarnation.Value };
+        (claim.Value, claim.Holds) = ("{}", true);
+        claim.ServiceVersion = Cluster.Leader.Node.State.Services.Single(each => each.Name == name).Version;
+        Submit(new Command { ServiceReport = claim });
+        Run(waits);
+    }
 
     public void SubmitTolerance(double seconds)
     {

@@ -134,6 +134,11 @@ internal sealed class NodeDriver
                 Log.Status = Log.Status with { ConfirmedAt = Now };
             }
 
+            if (!Log.Status.Leader.IsNone && !Log.Silent.Contains(new NodeId(2)))
+            {
+                AskForTurns(2);
+            }
+
             eachStep?.Invoke();
             Node.Tick(Now, WallClockMs);
             Settle();
@@ -178,6 +183,28 @@ internal sealed class NodeDriver
         foreach (uint node in nodes)
         {
             Receive(new LeaseRequest(new NodeId(node), new NodeId(1), Node.State.FindNode(new NodeId(node))!.Incarnation, Now, Log.Status.Term));
+            AskForTurns(node);
+        }
+    }
+
+    /// <summary>In two-node mode, a peer accepts the last schedule that it was offered, and asks for the next.</summary>
+    public void AskForTurns(uint node)
+    {
+        if (Node.Settings.Quorum.TwoNode)
+        {
+            OfferId accepted = Sent.OfType<TurnOffer>().LastOrDefault(offer => offer.To.Value == node)?.Id ?? default;
+            TurnWish wish = new(TurnClaim.None, Node.Settings.Quorum.TwoNodeDelay, KeepsSchedule: true);
+            Receive(new TurnRequest(new NodeId(node), new NodeId(1), Question: 0, accepted, wish));
+        }
+    }
+
+    /// <summary>A schedule is offered and accepted, so that no earlier one binds.</summary>
+    public void AgreeOnTurns(uint node)
+    {
+        for (int step = 0; step < 4; step++)
+        {
+            Now += TimeSpan.FromTicks(1);
+            AskForTurns(node);
         }
     }
 

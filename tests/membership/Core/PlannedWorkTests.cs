@@ -57,7 +57,7 @@ public sealed class PlannedWorkTests
         var rig = new FencingRig(2, work: mutant);
         Configure(rig, new() { Node = 1, Draining = true });
         Configure(rig, new() { Node = 2, Maintenance = true });
-        rig.Disturb(rig[2], 30, cuts: true);
+        rig.Disturb(rig[2], 60, cuts: true);
 
         Assert.Equal(mutant == RestartMutations.None, rig.Orders.Count == 0);
     }
@@ -71,7 +71,7 @@ public sealed class PlannedWorkTests
     {
         var rig = new FencingRig(2, work: mutant);
         Configure(rig, new() { Node = 1, Draining = true });
-        rig.Disturb(rig[1], 30, cuts: true);
+        rig.Disturb(rig[1], 60, cuts: true);
 
         Assert.Equal(mutant == RestartMutations.None, rig.FirstOrderOf(2) < rig.FirstOrderOf(1));
     }
@@ -105,7 +105,7 @@ public sealed class PlannedWorkTests
         rig.Submit(new Command { ClusterShutdown = new() { Who = "ann" } });
         rig.Run(1);
         Leave(rig, 3);
-        rig.Submit(new Command { NodeJoin = new() { Node = 3, Name = "n3", Nonce = 999, FeatureLevel = FeatureLevels.Intent } });
+        rig.Submit(new Command { NodeJoin = new() { Node = 3, Name = "n3", Nonce = 999, FeatureLevel = FeatureLevels.Rules } });
         rig.Run(0.3);
 
         Assert.Equal(mutant == RestartMutations.None, rig[1].Node.State.FindNode("n3")!.IsShuttingDown);

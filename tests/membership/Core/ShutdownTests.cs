@@ -121,7 +121,7 @@ public sealed class ShutdownTests
         }
 
         rig.Run(1);
-        rig.Submit(new Command { NodeJoin = new() { Node = 3, Name = "n3", Nonce = 999, FeatureLevel = FeatureLevels.Intent } });
+        rig.Submit(new Command { NodeJoin = new() { Node = 3, Name = "n3", Nonce = 999, FeatureLevel = FeatureLevels.Rules } });
         rig.Run(0.3);
 
         Assert.True(rig[1].Node.State.FindNode("n3") is { State: NodeLifeState.Up, IsShuttingDown: true, Nonce: 999 });

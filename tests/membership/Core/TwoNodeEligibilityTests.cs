@@ -122,7 +122,7 @@ public sealed class TwoNodeEligibilityTests
             "n2 has a majority of the votes by itself", driver.Confirm(2, Incarnation.None), StringComparison.Ordinal);
 
         driver.Log.Configure(new ClusterConfiguration([new(1), new(2)], learners: [new(3)]));
-        driver.Run(TimeSpan.FromSeconds(1));
+        driver.Run(TimeSpan.FromSeconds(15));
 
         Assert.Single(driver.Orders);
     }
@@ -196,8 +196,12 @@ public sealed class TwoNodeEligibilityTests
 
         Lose(driver);
         driver.Run(TimeSpan.FromSeconds(5));
+        FenceOrder order = Assert.Single(driver.Orders);
+        AttemptOutcome lost = new(false, Evidence.None, AttemptFailures.TimedOut, "no answer", "bmc", default);
+        driver.Node.AttemptFinished(order.Operation, order.Attempt, lost, driver.Now);
+        driver.Run(TimeSpan.FromSeconds(30));
 
-        Assert.Equal(1, driver.Orders.Count(order => order.Operation == default));
+        Assert.Equal(1, driver.Orders.Count(each => each.Operation == default));
     }
 
     [Theory]

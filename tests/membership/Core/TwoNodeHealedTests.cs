@@ -14,7 +14,7 @@ public sealed class TwoNodeHealedTests
         driver.Receive(new Ping(new NodeId(2), new NodeId(1), new NodeId(2), 1));
 
         Assert.Equal([(default(OperationId), 1U)], driver.Cancels);
-        Assert.True(driver.Log.Noted[^1].IsNone);
+        Assert.False(driver.Log.Noted[^1].IsNone, "the device may still act, and a next daemon must know of that");
 
         // What the agent did at the last moment is no proof any more: the peer may have been switched on again since.
         driver.Node.AttemptFinished(default, 1, TwoNodeTests.Off, driver.Now);
@@ -33,6 +33,7 @@ public sealed class TwoNodeHealedTests
         for (int round = 1; round <= 4; round++)
         {
             driver.Receive(new Ping(new NodeId(2), new NodeId(1), new NodeId(2), (ulong)round));
+            driver.AgreeOnTurns(2);
             Assert.Equal(Math.Min(round, 3), driver.Cancels.Count);
             driver.Run(3 * driver.Timing.LeaseBound);
         }

@@ -41,33 +41,36 @@ public sealed class TwoNodeIntentTests
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void A_drained_node_has_the_last_turn(int node)
+    [InlineData(1, FeatureLevels.Rollback, 4)]
+    [InlineData(2, FeatureLevels.Rollback, 4)]
+    [InlineData(1, FeatureLevels.Rules, 48)]
+    [InlineData(2, FeatureLevels.Rules, 48)]
+    public void A_drained_node_has_the_last_turn(int node, uint level, double later)
     {
-        FencingRig rig = CutAfter(new() { Node = (uint)node, Draining = true }, seconds: 1);
+        FencingRig rig = CutAfter(new() { Node = (uint)node, Draining = true }, seconds: 1, level, cut: later + 15);
 
-        Assert.Equal(4.0, rig.FirstOrderOf(node) - rig.FirstOrderOf(3 - node), 0.3);
+        Assert.Equal(later, rig.FirstOrderOf(node) - rig.FirstOrderOf(3 - node), 0.4);
     }
 
     [Fact]
-    public void The_turns_stay_apart_wherever_the_link_fails_in_a_drain()
+    public void Beside_a_released_peer_the_turns_stay_apart_wherever_the_link_fails_in_a_drain()
     {
         for (int steps = 0; steps < 8; steps++)
         {
-            FencingRig rig = CutAfter(new() { Node = 1, Draining = true }, 0.01 * steps);
+            FencingRig rig = CutAfter(new() { Node = 1, Draining = true }, 0.01 * steps, FeatureLevels.Rollback);
 
             Assert.Equal(4.0, Math.Abs(rig.FirstOrderOf(1) - rig.FirstOrderOf(2)), 0.3);
         }
     }
 
-    private static FencingRig CutAfter(NodeConfigure change, double seconds)
+    private static FencingRig CutAfter(
+        NodeConfigure change, double seconds, uint level = FeatureLevels.Understood, double cut = 30)
     {
-        var rig = new FencingRig();
+        var rig = new FencingRig(level: level);
         change.Who = "ann";
         rig.Submit(new Command { NodeConfigure = change });
         rig.Run(seconds);
-        rig.Disturb(rig[(int)change.Node], 30, cuts: true);
+        rig.Disturb(rig[(int)change.Node], cut, cuts: true);
         return rig;
     }
 }

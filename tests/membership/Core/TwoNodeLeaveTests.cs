@@ -41,33 +41,37 @@ public sealed class TwoNodeLeaveTests
         Assert.Empty(rig.Orders);
     }
 
-    [Fact]
-    public void The_node_that_stays_has_the_first_turn()
+    [Theory]
+    [InlineData(FeatureLevels.Rollback, 4)]
+    [InlineData(FeatureLevels.Rules, 29)]
+    public void The_node_that_stays_has_the_first_turn(uint level, double later)
     {
-        var rig = new FencingRig(favoured: 1);
+        var rig = new FencingRig(favoured: 1, fenceLevels: 1, level: level);
         Assert.False(Waits(rig));
 
-        rig.Disturb(rig[2], 20, cuts: true);
+        rig.Disturb(rig[2], 65, cuts: true);
 
-        Assert.InRange(rig.FirstOrderOf(1) - rig.FirstOrderOf(2), 3, 5);
+        Assert.Equal(later, rig.FirstOrderOf(1) - rig.FirstOrderOf(2), 1.0);
     }
 
     [Tier(Tier.Shipped)]
     [Sample]
     [Theory]
-    [InlineData(RestartMutations.None)]
-    [InlineData(RestartMutations.SpeakWhileStopping)]
-    public void A_deaf_node_comes_last_whenever_it_stops(RestartMutations mutant)
+    [InlineData(RestartMutations.None, FeatureLevels.Rollback)]
+    [InlineData(RestartMutations.None, FeatureLevels.Rules)]
+    [InlineData(RestartMutations.SpeakWhileStopping, FeatureLevels.Rollback)]
+    [InlineData(RestartMutations.SpeakWhileStopping, FeatureLevels.Rules)]
+    public void A_deaf_node_comes_last_whenever_it_stops(RestartMutations mutant, uint level)
     {
         for (uint favoured = 1; favoured <= 2; favoured++)
         {
             for (double deaf = 0; deaf < 6; deaf += 1.75)
             {
-                var rig = new FencingRig(favoured: favoured, work: mutant);
+                var rig = new FencingRig(favoured: favoured, work: mutant, fenceLevels: 1, level: level);
                 rig.Cluster.IsCut = (_, to) => to == rig[1];
                 rig.Run(deaf);
                 _ = Waits(rig);
-                rig.Run(25);
+                rig.Run(level < FeatureLevels.Rules ? 25 : 65);
 
                 bool isLast = rig.Orders.Exists(each => each.By == rig[2] && each.At + 2 < rig.FirstOrderOf(1));
                 Assert.Equal(mutant == RestartMutations.None, isLast);
@@ -76,11 +80,13 @@ public sealed class TwoNodeLeaveTests
     }
 
     [Theory]
-    [InlineData(10)]
-    [InlineData(15)]
-    public void A_peer_that_hung_before_the_stop_is_fenced_before_the_exit(int delay)
+    [InlineData(10, 1, FeatureLevels.Rollback)]
+    [InlineData(15, 1, FeatureLevels.Rollback)]
+    [InlineData(10, 1, FeatureLevels.Rules)]
+    [InlineData(10, 2, FeatureLevels.Rules)]
+    public void A_peer_that_hung_before_the_stop_is_fenced_before_the_exit(int delay, int fenceLevels, uint level)
     {
-        var rig = new FencingRig(delay: delay);
+        var rig = new FencingRig(delay: delay, fenceLevels: fenceLevels, level: level);
         rig.Disturb(rig[2], 6);
         while (Waits(rig) && rig.Now < 100)
         {
@@ -93,7 +99,7 @@ public sealed class TwoNodeLeaveTests
     [Fact]
     public void Two_that_stop_meet_again_after_a_short_cut()
     {
-        var rig = new FencingRig();
+        var rig = new FencingRig(fenceLevels: 1);
         Assert.All(rig.Cluster.Machines, each => Assert.False(each.Node.WaitsToLeave(rig.Cluster.Now)));
 
         rig.Disturb(rig[2], 3, cuts: true);

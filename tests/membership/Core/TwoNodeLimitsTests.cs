@@ -19,7 +19,7 @@ public sealed class TwoNodeLimitsTests
         Assert.Contains("the limit on automatic fencing within 60 s is reached", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
         Assert.Contains("confirm that", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
-        driver.Run(TimeSpan.FromSeconds(6));
+        RunUntilOrdered(driver);
 
         Assert.Equal(2U, Assert.Single(OwnOrders(driver)).Attempt);
         driver.Node.AttemptFinished(default, 2, TwoNodeTests.Off, driver.Now);
@@ -110,7 +110,8 @@ public sealed class TwoNodeLimitsTests
         FenceOperation operation = driver.Node.State.Operations.Last();
         Assert.Equal((HoldCause.Window, 0), (operation.Hold, operation.Attempts.Count));
         Lose(driver);
-        driver.Run(s_window + TimeSpan.FromSeconds(1));
+        driver.Run(s_window - TimeSpan.FromSeconds(5));
+        RunUntilOrdered(driver);
 
         driver.Node.AttemptFinished(default, Assert.Single(OwnOrders(driver)).Attempt, TwoNodeTests.Off, driver.Now);
         driver.Run(TimeSpan.FromSeconds(0.3));
@@ -172,6 +173,15 @@ public sealed class TwoNodeLimitsTests
         });
         Assert.Equal("ann", driver.Node.State.Settings.Who);
         return driver;
+    }
+
+    /// <summary>After the window, the order waits for the node's next turn.</summary>
+    private static void RunUntilOrdered(NodeDriver driver)
+    {
+        for (int second = 0; second < 60 && !OwnOrders(driver).Any(); second++)
+        {
+            driver.Run(TimeSpan.FromSeconds(1));
+        }
     }
 
     private static void Lose(NodeDriver driver) => TwoNodeTests.Lose(driver);

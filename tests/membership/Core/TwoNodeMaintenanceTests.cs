@@ -142,7 +142,7 @@ public sealed class TwoNodeMaintenanceTests
             Configure(rig, 2, isMaintained: false);
             rig.Run(0.01 * steps);
             rig[1].Crash(rig.Cluster.Now);
-            rig.Disturb(rig[2], 15, cuts: true);
+            rig.Disturb(rig[2], 60, cuts: true);
             seen.Add((IsAlone(rig, 1), rig.Orders.Exists(each => each.By == rig[2])));
         }
 

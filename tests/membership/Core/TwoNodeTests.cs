@@ -95,7 +95,7 @@ public sealed class TwoNodeTests
         driver.Node.AttemptFinished(default, 1, new AttemptOutcome(false, Evidence.None, "unreachable", "no answer", "bmc", default), driver.Now);
         driver.Run(TimeSpan.FromSeconds(0.5));
         Assert.Single(driver.Orders);
-        Assert.Contains("attempt 1 failed: no answer", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains("attempt 1 with bmc failed: no answer", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Run(TimeSpan.FromSeconds(1));
 
@@ -110,7 +110,7 @@ public sealed class TwoNodeTests
     {
         NodeDriver driver = Pair(Two);
         Lose(driver);
-        driver.Run(TimeSpan.FromSeconds(30));
+        driver.Run(TimeSpan.FromSeconds(40));
 
         Assert.Equal([1U, 2U], driver.Orders.Select(order => order.Attempt));
     }
@@ -203,6 +203,7 @@ public sealed class TwoNodeTests
 
     internal static void Lose(NodeDriver driver)
     {
+        driver.AgreeOnTurns(2);
         driver.Log.Silent.Add(new NodeId(2));
         driver.Log.Follow(NodeId.None, driver.Log.Status.Term.Value);
     }

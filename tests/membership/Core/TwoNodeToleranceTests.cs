@@ -14,7 +14,7 @@ public sealed class TwoNodeToleranceTests
         var rig = new FencingRig();
         rig.Disturb(rig[node], 6, cuts);
         SilentPeer awaited = rig[3 - node].Node.SilentPeer(rig.Cluster.Now)!.Value;
-        Assert.Equal((rig[node].Id, node == 2 ? 6 : 10), (awaited.Node, (int)awaited.Allowed!.Value.TotalSeconds));
+        Assert.Equal((rig[node].Id, node == 2 ? 6 : 54), (awaited.Node, (int)awaited.Allowed!.Value.TotalSeconds));
         rig.Run(3);
 
         Assert.Empty(rig.Orders);
@@ -45,9 +45,9 @@ public sealed class TwoNodeToleranceTests
     [InlineData(0, 6.2)]
     [InlineData(0.5, 6.7)]
     [InlineData(4, 14.2)]
-    public void The_turns_follow_the_tolerance_and_a_pause_does_not_bring_them_together(double pause, double first)
+    public void Beside_a_released_peer_a_pause_does_not_bring_the_turns_together(double pause, double first)
     {
-        var rig = new FencingRig();
+        var rig = new FencingRig(level: FeatureLevels.Rollback);
         rig[2].IsCutOff = true;
         rig.Run(1);
         rig.Disturb(rig[1], pause);
@@ -60,14 +60,14 @@ public sealed class TwoNodeToleranceTests
     [Theory]
     [InlineData(ToleranceMutations.None)]
     [InlineData(ToleranceMutations.AssumePeerAgrees)]
-    public void The_turns_stay_apart_wherever_the_link_fails_in_a_change_of_the_tolerance(ToleranceMutations mutations)
+    public void Beside_a_released_peer_the_turns_stay_apart_in_a_change_of_the_tolerance(ToleranceMutations mutations)
     {
         List<double> gaps = [];
         foreach ((uint favoured, int tolerance) in new[] { (1U, 10), (2U, 10), (1U, 2), (2U, 2), (1U, 0), (2U, 0) })
         {
             for (int steps = 0; steps < 8; steps++)
             {
-                var rig = new FencingRig(favoured: favoured, mutations: mutations);
+                var rig = new FencingRig(favoured: favoured, mutations: mutations, level: FeatureLevels.Rollback);
                 rig.SubmitTolerance(tolerance);
                 rig.Run(0.01 * steps);
                 rig.Disturb(rig[2], 30, cuts: true);
@@ -178,9 +178,9 @@ public sealed class TwoNodeToleranceTests
         rig.Disturb(rig[2], 0.85);
         ulong question = rig.Questions.Single(each => each.Level == 2).Id;
         survivor.PowerAnswered(question, [new DeviceAnswer(device, DeviceReading.Off)], rig.Cluster.Now);
-        rig.Disturb(rig[2], 10);
+        rig.Disturb(rig[2], 55);
 
-        Assert.Equal(isEarned ? 1.9 : 11.2, rig.FirstOrderOf(1), 0.15);
+        Assert.Equal(isEarned ? 1.9 : 55.3, rig.FirstOrderOf(1), 0.2);
         Assert.Equal(isEarned ? 2 : 1, rig.Orders[0].Order.Level);
     }
 }

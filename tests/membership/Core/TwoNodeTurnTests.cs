@@ -26,7 +26,7 @@ public sealed class TwoNodeTurnTests
         Assert.Contains(
             "the other node is favoured and may fence first", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
-        driver.Run(TimeSpan.FromSeconds(0.4));
+        driver.Run(TimeSpan.FromSeconds(1));
 
         Assert.Single(driver.Orders);
     }
@@ -50,7 +50,7 @@ public sealed class TwoNodeTurnTests
         driver.Run(2 * driver.Timing.LeaseBound);
         Assert.Equal(isFirst ? 1 : 0, driver.Orders.Count);
 
-        driver.Run(policy.TwoNodeDelay);
+        driver.Run(1.2 * policy.TwoNodeDelay);
         Assert.Equal("n2", driver.Orders[0].Target);
     }
 
@@ -76,6 +76,7 @@ public sealed class TwoNodeTurnTests
             "has not connected to it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Receive(new Ping(new NodeId(2), new NodeId(1), new NodeId(2), 1));
+        driver.AgreeOnTurns(2);
         driver.Run(2 * driver.Timing.LeaseBound);
 
         Assert.Single(driver.Orders);

@@ -76,7 +76,7 @@ public sealed class MutantTests
             typeof(TwoNodeDiskTests), typeof(RestartPointTests), typeof(DrillStewardTests));
         AssertCovered(mutant => mutant.Kernel);
         AssertCovered(mutant => mutant.Petting);
-        AssertCovered(mutant => mutant.Tolerance, typeof(CutWitnessTests), typeof(CutTests));
+        AssertCovered(mutant => mutant.Tolerance, typeof(CutWitnessTests), typeof(CutTests), typeof(TurnSearchTests), typeof(TurnScheduleTests));
 
         // The simulator hunts a mutant, unless a theory in one of the named classes catches it.
         static void AssertCovered<T>(Func<Mutant, T> switchOf, params Type[] classes)

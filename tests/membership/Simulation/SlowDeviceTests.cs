@@ -12,6 +12,14 @@ public sealed class SlowDeviceTests
     public void A_failed_node_of_three_is_replaced() =>
         MatrixTests.AssertClean("--slow-devices", "--cells", "three/none,drill/hang,cut,power-loss", "--sample", "6");
 
+    [Fact]
+    public void Two_nodes_survive_slow_devices_and_the_reboot_of_a_switch() =>
+        MatrixTests.AssertClean("--slow-devices", "--cells", "two/none/cut", "--seed", "2");
+
+    [Fact]
+    public void One_of_two_nodes_is_drilled() =>
+        MatrixTests.AssertClean("--slow-devices", "--cells", "two/drill", "--sample", "6");
+
     [Theory]
     [InlineData(2)]
     [InlineData(10)]

@@ -5,7 +5,8 @@ using Cluster.Consensus;
 namespace Cluster.Storage.Tests;
 
 /// <summary>
-/// The tests, and what they need other processes for: <c>member SOCKET GROUP</c>, <c>hold FOLDER</c> and <c>write FOLDER</c>. By hand: <c>measure FOLDER MB
+/// The tests, a part of <c>./cluster verify</c>, and what tests need other processes for:
+/// <c>member SOCKET GROUP</c>, <c>hold FOLDER</c> and <c>write FOLDER</c>. By hand: <c>measure FOLDER MB
 /// PAYLOAD</c> tells how fast a log is written, <c>measure FOLDER</c> how fast it is opened,
 /// <c>measure-save FOLDER MB</c> how long syncs take beside the save of a snapshot.
 /// </summary>
@@ -19,6 +20,8 @@ internal static class TestProgram
                 return Hold(folder);
             case ["member", .. string[] rest]:
                 return Runtime.Tests.Support.MemberProcess.RunAsync(rest).GetAwaiter().GetResult();
+            case ["verify", .. string[] options]:
+                return Membership.Tests.VerifyTurns.Run(isQuick: options.Contains("--quick"));
             case ["write", string folder]:
                 return WriteUntilKilled(folder);
             case ["measure", string folder, string megabytes, string payload]:

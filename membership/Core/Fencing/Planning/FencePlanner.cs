@@ -61,11 +61,34 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
         }
 
         FencePlanStep[] steps = [.. levels.Select((level, at) => Step(target, level, other, AttemptAction.SwitchOff, mayDelay: at == 0))];
-        bool isFavoured = FirstTurn.IsOf(other, target, settings.Quorum);
-        bool isFirst = isFavoured ? !FenceTurns.Yields(other, target, state) : FenceTurns.Yields(target, other, state);
-        TimeSpan turn = (!isFavoured ? 1 : isFirst ? 0 : 2) * settings.Quorum.TwoNodeDelay;
-        TimeSpan silence = FenceTurns.Tolerated(settings.Timing);
+        TimeSpan silence = PairTurns.Tolerated(settings.Timing);
+        (bool isFirst, TimeSpan turn) =
+            state.FeatureLevel >= FeatureLevels.Rules ? Turn(other, target, steps[0].DelayLeast) : ReleasedTurn(other, target);
         return new StandoffPlan(other, isFirst, silence, turn, steps, WorstCase(silence + turn, steps));
+    }
+
+    /// <summary>Whether a node goes first, and how long it waits beyond the tolerated silence.</summary>
+    private (bool IsFirst, TimeSpan Wait) Turn(NodeRecord by, NodeRecord target, TimeSpan delay)
+    {
+        if (!FirstTurn.Yields(by, target, state) && (FirstTurn.Yields(target, by, state) || FirstTurn.IsOf(by, target, state)))
+        {
+            return (true, TimeSpan.Zero);
+        }
+
+        TimeSpan silence = PairTurns.Tolerated(settings.Timing);
+        TimeSpan length = PairTurns.LengthAgainst(by, FailoverForecast.ForRace(state, LevelsOf(by, FenceKind.Off)), state, settings);
+        TurnSchedule schedule = new(LowerIsFirst: true, silence, length, length, settings.Timing.ClockRateBound);
+
+        // The device's delay passes meanwhile.
+        TimeSpan wait = schedule.Turns().ElementAt(1).From - silence - delay;
+        return (false, wait > TimeSpan.Zero ? wait : TimeSpan.Zero);
+    }
+
+    private (bool IsFirst, TimeSpan Wait) ReleasedTurn(NodeRecord by, NodeRecord target)
+    {
+        bool isFavoured = FirstTurn.IsOf(by, target, settings.Quorum);
+        bool isFirst = isFavoured ? !FirstTurn.Yields(by, target, state) : FirstTurn.Yields(target, by, state);
+        return (isFirst, (!isFavoured ? 1 : isFirst ? 0 : 2) * settings.Quorum.TwoNodeDelay);
     }
 
     private IReadOnlyList<FenceLevel> LevelsOf(NodeRecord target, FenceKind kind)

@@ -6,10 +6,6 @@ namespace Cluster.Membership;
 /// Which of two nodes that lose each other has the other one switched off first, while the other waits: the one that counts more, so that what matters most goes on. Shared by the two
 /// themselves, by the plan that foretells them, and by the quorum calculator. Pure.
 /// </summary>
-/// <remarks>
-/// Only what changes rarely may decide here: of two that are cut off from each other in the moment of a change, one may know of it and the other not, and then both have the first turn, or
-/// neither has. Hence labels, and not what runs where.
-/// </remarks>
 public static class FirstTurn
 {
     /// <summary>How much a node counts: the number in its label; 0 where there is none.</summary>
@@ -18,12 +14,40 @@ public static class FirstTurn
     public static uint PriorityOf(IReadOnlyDictionary<string, string> labels, string label) =>
         label.Length > 0 && labels.TryGetValue(label, out string? text) && uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint priority) ? priority : 0;
 
-    /// <summary>Whether a node has the first turn against another.</summary>
-    public static bool IsOf(NodeRecord node, NodeRecord other, QuorumPolicy policy)
-    {
-        uint own = PriorityOf(node.Labels, policy.TwoNodePriority);
-        uint others = PriorityOf(other.Labels, policy.TwoNodePriority);
-        return own != others ? own > others
-            : policy.TwoNodeFavoured == node.Id || (policy.TwoNodeFavoured != other.Id && node.Id < other.Id);
-    }
+    /// <summary>
+    /// Whether a node has the first turn against another by the settings alone. Up to release 0.9.0 each node decides that by
+    /// itself, so it rests only on what changes rarely.
+    /// </summary>
+    public static bool IsOf(NodeRecord node, NodeRecord other, QuorumPolicy policy) =>
+        Chosen(node, other, policy) ?? node.Id < other.Id;
+
+    /// <summary>Whether a node has the first turn in a schedule: by the operator's choice, or else by the services.</summary>
+    public static bool IsOf(NodeRecord node, NodeRecord other, ClusterState state) =>
+        Chosen(node, other, state) ?? Greater(ServicesOf(node, state), ServicesOf(other, state)) ?? node.Id < other.Id;
+
+    /// <summary>
+    /// Whether the operator has put a node before the other or behind it; null if neither. As in Pacemaker, a delay on the device
+    /// that fences a node protects that node.
+    /// </summary>
+    internal static bool? Chosen(NodeRecord node, NodeRecord other, ClusterState state) =>
+        Chosen(node, other, state.Settings.Values.Quorum) ?? Greater(DelayOf(node, state), DelayOf(other, state));
+
+    /// <summary>Whether a node lets its peer go first, whichever is chosen.</summary>
+    internal static bool Yields(NodeRecord node, NodeRecord peer, ClusterState state) =>
+        node.Intent == NodeIntent.Drain && IsWorking(peer, state);
+
+    internal static bool IsWorking(NodeRecord node, ClusterState state) =>
+        node is { Intent: NodeIntent.Serve, State: NodeLifeState.Up } && state.OpenOperation(node.Id, node.Incarnation) is null;
+
+    private static bool? Chosen(NodeRecord node, NodeRecord other, QuorumPolicy policy) =>
+        Greater(PriorityOf(node.Labels, policy.TwoNodePriority), PriorityOf(other.Labels, policy.TwoNodePriority))
+        ?? Greater(policy.TwoNodeFavoured == node.Id ? 1 : 0, policy.TwoNodeFavoured == other.Id ? 1 : 0);
+
+    private static bool? Greater(long own, long others) => own == others ? null : own > others;
+
+    private static int ServicesOf(NodeRecord node, ClusterState state) =>
+        state.Groups.Count(group => group.IsService && group.Members.Any(each => each.Member.Node == node.Id));
+
+    private static uint DelayOf(NodeRecord node, ClusterState state) =>
+        state.Topology.LevelsOf(node) is [var first, ..] ? state.Topology.DelayOf(first, node.Name).LeastMs : 0;
 }

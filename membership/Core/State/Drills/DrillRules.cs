@@ -13,7 +13,7 @@ internal static class DrillRules
             return (OutcomeCode.WrongState, $"{node.Name} is an arbiter, which is never fenced; drill the other nodes");
         }
 
-        if (state.Settings.Values.Quorum.TwoNode)
+        if (state.Settings.Values.Quorum.TwoNode && state.FeatureLevel < FeatureLevels.Rules)
         {
             return (OutcomeCode.WouldLoseQuorum,
                 "in two-node mode a miswired device would stop the only other node; add an arbiter, or use 'clusterctl fence'");

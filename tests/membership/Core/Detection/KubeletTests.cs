@@ -227,14 +227,14 @@ public sealed class KubeletTests
     public void Two_nodes_that_lose_both_kubelets_at_once_still_take_turns(double tolerance)
     {
         KubeletRig rig = new(tolerance, size: 2);
-        TimeSpan delay = rig.Nodes.State.Settings.Values.Quorum.TwoNodeDelay;
+        TimeSpan deadline = rig.Nodes.State.Settings.Values.Fencing.AttemptDeadline;
         rig.Nodes.Target.IsCutOff = true;
         rig.Run(30);
         Assert.Empty(rig.OrderedAt);
 
         rig.Answers = _ => false;
-        rig.Run(tolerance + delay.TotalSeconds + 2);
+        rig.Run(80);
 
-        Assert.InRange(rig.OrderedAt[1] - rig.OrderedAt[0], delay, delay + TimeSpan.FromSeconds(1.5));
+        Assert.InRange(rig.OrderedAt[1] - rig.OrderedAt[0], deadline, 3 * deadline);
     }
 }

@@ -72,7 +72,11 @@ public sealed class MembershipFileTests : IDisposable
     [Fact]
     public async Task A_stored_point_outlives_one_crash_but_no_boot()
     {
-        RestartPoint point = new(new(2), new(5), new(4), new(1_000), TimeSpan.FromSeconds(7.25));
+        TurnSchedule turns = new(true, TimeSpan.FromSeconds(6.2), TimeSpan.FromSeconds(23), TimeSpan.FromSeconds(9), 1.11);
+        RestartPoint point = new(new(2), new(5), new(4), new(1_000), TimeSpan.FromSeconds(7.25))
+        {
+            Turns = [new TurnBinding(turns, new(300), new(400))],
+        };
         await Write(s_self).StoreAsync(point);
         Assert.Equal(point, Taken("boot"));
         Assert.Null(Taken("boot"));

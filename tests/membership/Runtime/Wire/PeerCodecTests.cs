@@ -272,6 +272,16 @@ public sealed class PeerCodecTests
             return random.Chance(0.2) ? null! : new LogStall(random.Chance(0.5), causes[random.Below((ulong)causes.Length)], nodes);
         }
 
+        if (type == typeof(OfferId) || type == typeof(TurnWish) || type == typeof(TurnSchedule))
+        {
+            return Activator.CreateInstance(type, DrawValues(type.GetConstructors().Single().GetParameters(), ref random))!;
+        }
+
+        if (type == typeof(double) || type == typeof(TurnClaim))
+        {
+            return type == typeof(double) ? 1 + (number % 1000 / 999.0) : (object)(TurnClaim)(number % 6);
+        }
+
         if (type == typeof(TimeSpan))
         {
             return TimeSpan.FromMicroseconds(number >> 24);

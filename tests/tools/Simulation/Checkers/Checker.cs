@@ -63,6 +63,11 @@ internal abstract class Checker(World world)
     {
     }
 
+    /// <summary>A device has answered an agent that acts in its node's turn.</summary>
+    public virtual void Reached(FenceOrder order, Daemon executor)
+    {
+    }
+
     /// <summary>A daemon has started; it has made its first step.</summary>
     public virtual void Launched(Daemon daemon)
     {

@@ -100,6 +100,7 @@ internal sealed class CheckerSet
         if (world.Plan.Quorum.TwoNode)
         {
             yield return new StandoffChecker(world);
+            yield return new TurnChecker(world);
         }
 
         if (world.Plan.Quorum.NoQuorum == NoQuorumPolicy.Stop)
@@ -236,6 +237,14 @@ internal sealed class CheckerSet
         foreach (Checker checker in _all)
         {
             checker.Ordered(order, executor);
+        }
+    }
+
+    public void Reached(FenceOrder order, Daemon executor)
+    {
+        foreach (Checker checker in _all)
+        {
+            checker.Reached(order, executor);
         }
     }
 

@@ -27,6 +27,10 @@ internal sealed class StaleOrderChecker(World world) : Checker(world)
         }
     }
 
+    /// <summary>From here on the order runs to its end, also at the level's other switches.</summary>
+    public override void Reached(FenceOrder order, Daemon executor) =>
+        _wordsBefore.Remove((executor.Machine.Number, executor.Life, order.Attempt));
+
     public override void CalledBack(Daemon executor) =>
         _sparedInVain[(executor.Machine.Number, executor.Life)] = SparedInVain(executor) + 1;
 
@@ -63,7 +67,10 @@ internal sealed class StaleOrderChecker(World world) : Checker(world)
         // A leader that is no member has no lease, and nobody takes its place before its agent's time is over.
         bool isMembers = executor.Core.State.FindOperation(order.Operation)?.Attempts.ElementAtOrDefault((int)order.Attempt - 1) is { ExecutorIncarnation.Value: > 0 };
         bool leads = executor.Core.Log.Status is { IsLeader: true } status && executor.TickedAt < status.ConfirmedUntil;
-        if (isMembers && !leads && executor.TickedAt >= executor.Core.LeaseDeadline)
+
+        // Nor can a third node take over from one of two.
+        bool isOneOfTwo = executor.Core.Settings.Quorum.TwoNode && executor.Core.Log.Configuration.PartnerOf(executor.Machine.Id) == target.Id;
+        if (isMembers && !leads && !isOneOfTwo && executor.TickedAt >= executor.Core.LeaseDeadline)
         {
             Fail($"{executor.Machine.Name} has {target.Name} switched off by attempt {order.Operation}.{order.Attempt}, and its lease has ended");
         }

@@ -27,6 +27,11 @@ internal sealed class StandoffChecker(World world) : Checker(world)
         Machine target = World.Machines.First(machine => machine.Name == order.Target);
         if (order.Operation.Value != 0)
         {
+            if (order.Action == AttemptAction.SwitchOff)
+            {
+                _ordered[$"{executor.Machine.Name} {target.Name}"] = (target.IsOn, target.Boot);
+            }
+
             return;
         }
 

@@ -10,7 +10,7 @@ internal sealed record Arguments
         """
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
                              [--locks] [--tolerance] [--sessions] [--record] [--every N] [--check-determinism all|sample|none]
-                             [--slow-devices] [--trace] [--list-mutants]
+                             [--slow-devices] [--pairs] [--trace] [--list-mutants]
                ./cluster sim --matrix [--cells PATTERN] [--sample N] [--minutes M] [--seed S] [--jobs J] [--slow-devices] [--trace]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
@@ -21,6 +21,7 @@ internal sealed record Arguments
           --tolerance            run whole clusters with a tolerance: add 5000000000000 to the seeds
           --sessions             run both, with clients that outlive their lock server: count from 25000000000000
           --slow-devices         fence devices take time, refuse and fall silent: add 1000000000000 to the seeds
+          --pairs                run only the seeds of clusters in two-node mode
           --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
           --jobs J               how many seeds run at once (default: one per CPU)
           --mutant NAME          run with this mutant, a deliberate bug; success means that it is caught
@@ -56,6 +57,9 @@ internal sealed record Arguments
     public bool SlowDevices { get; init; }
 
     public ulong Stride { get; init; } = 1;
+
+    /// <summary>Whether only seeds with a cluster in two-node mode count.</summary>
+    public bool Pairs { get; init; }
 
     public int Jobs { get; init; } = Environment.ProcessorCount;
 
@@ -107,6 +111,7 @@ internal sealed record Arguments
                 "--jobs" => parsed with { Jobs = (int)Number(name, Value(), 1, 1_024) },
                 "--mutant" => parsed with { Mutant = FindMutant(Value()) },
                 "--mutants" => parsed with { Mutants = true },
+                "--pairs" => parsed with { Pairs = true },
                 "--locks" => parsed with { Locks = true },
                 "--tolerance" => parsed with { Tolerance = true },
                 "--sessions" => parsed with { Sessions = true },

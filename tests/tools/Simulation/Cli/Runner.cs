@@ -56,7 +56,9 @@ internal sealed class Runner(Arguments arguments, TextWriter output)
     // One seed that was asked for is run as it is.
     private IEnumerable<ulong> SeedsFrom(ulong first) => arguments.SeedCount == 1 || arguments.Stride > 1
         ? Enumerable.Range(0, arguments.SeedCount).Select(number => first + (arguments.Stride * (ulong)number))
-        : arguments.Mutant.Seeds(first).Take(arguments.SeedCount);
+        : arguments.Mutant.Seeds(first).Where(seed => !arguments.Pairs || IsOfPair(seed)).Take(arguments.SeedCount);
+
+    private static bool IsOfPair(ulong seed) => !SeedRun.IsConsensus(seed) && new Worlds.SeedPlan(seed).Quorum.TwoNode;
 
     private void RunSeed(ulong seed, int number)
     {

@@ -190,6 +190,7 @@ internal sealed class CellRun
             WasPoweredOff = machine.WasSwitchedOff,
             WasPoweredOffAsOneOfTwo = machine.WasSwitchedOffAsOneOfTwo,
             WasPoweredOffBeforeWork = machine.WasSwitchedOff && !machine.WasSwitchedOffDuringWork,
+            HadSilentDevice = machine.Bmcs.Any(bmc => bmc.Habits is { WasSilent: true }),
             TakesLocks = _users.Served.Contains(machine),
             IsOwnLockStuck = _users.Stuck.Contains(machine),
             RunsService = machine is { Paused: false, Units.Supervisor.RunsService: true },

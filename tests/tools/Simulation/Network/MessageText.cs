@@ -13,7 +13,8 @@ internal static class MessageText
         message.Kind is not (RaftMessageKind.Heartbeat or RaftMessageKind.HeartbeatResponse);
 
     /// <summary>The same for messages of the membership core.</summary>
-    public static bool IsWorthALine(PeerMessage message) => message is not (LeaseRequest or LeaseGrant);
+    public static bool IsWorthALine(PeerMessage message) =>
+        message is not (LeaseRequest or LeaseGrant or TurnRequest or TurnOffer);
 
     public static string Describe(in RaftMessage m) => m.Kind switch
     {
@@ -90,6 +91,12 @@ internal static class MessageText
                 break;
             case LinkProbeAnswer m:
                 Mix(trace, 18, (ulong)m.Stamp.Nanoseconds, m.Bytes, m.IsDiskSlow ? 1UL : 0, 0);
+                break;
+            case TurnRequest m:
+                Mix(trace, 19, m.Question, (ulong)m.Accepted.At.Nanoseconds, (ulong)m.Wish.Claim, (ulong)m.Wish.Length.Ticks);
+                break;
+            case TurnOffer m:
+                Mix(trace, 20, m.Question, (ulong)m.Id.At.Nanoseconds, m.Schedule.LowerIsFirst ? 1UL : 0, 0);
                 break;
             default:
                 throw new InvalidOperationException($"the trace does not know {message.GetType().Name}: add it to MessageText.Mix");

@@ -16,6 +16,8 @@ internal sealed class BmcHabits(World world, RandomStream random)
     /// <summary>Whether its agent ends an attempt when it gets no answer. Other agents ask until the deadline.</summary>
     public bool HasImpatientAgent { get; } = random.Chance(0.3);
 
+    public bool WasSilent => _silentUntil > 0;
+
     public bool IsSilent => world.Now < _silentUntil;
 
     /// <summary>A cell has slow devices throughout. Other worlds must recover in a time that is made for quick ones.</summary>

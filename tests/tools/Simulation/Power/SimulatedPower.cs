@@ -134,6 +134,12 @@ internal sealed class SimulatedPower(World world)
 
         world.Checks.Asking(attempt.Order, attempt.Executor, attempt.Target);
         BmcFault fault = bmc.Fault != BmcFault.Flapping ? bmc.Fault : _random.Chance(0.5) ? BmcFault.None : BmcFault.Unreachable;
+        if (attempt.Order.IsInTurn && fault is not (BmcFault.Unreachable or BmcFault.WrongPassword))
+        {
+            world.Checks.Reached(attempt.Order, attempt.Executor);
+            attempt.Executor.Input(_ => attempt.Executor.Core.OrderReachedDevices(attempt.Order));
+        }
+
         switch (fault)
         {
             case var _ when attempt.IsAfterCut:

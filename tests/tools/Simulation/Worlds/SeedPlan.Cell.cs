@@ -17,7 +17,9 @@ internal sealed partial class SeedPlan
     public SeedPlan(Cell cell, ulong seed)
     {
         Cell = cell;
-        _isSlowCell = SeedRun.HasSlowDevices(seed);
+
+        // A released node keeps no schedule, so L9 is not promised beside one.
+        _isSlowCell = SeedRun.HasSlowDevices(seed) && cell is not { Shape: Shape.Two, Work: Work.Upgrade };
         ulong first = ((SeedRun.FirstWithSessions + SeedRun.FirstWithReceipts) / PlainSeeds) + 1;
         Seed = PlainSeeds * (first + (cell.Hash(seed) >> 44));
         Class = SeedClass.MemberSwarm;

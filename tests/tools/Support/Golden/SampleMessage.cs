@@ -50,6 +50,7 @@ public static class SampleMessage
         return choose?.Invoke(field, copy) ?? field.FieldType switch
         {
             FieldType.Bool => true,
+            FieldType.Double => 1.25,
             FieldType.String => $"{field.Name} {number} ü",
             FieldType.Bytes => ByteString.CopyFrom([0, 0xFF, (byte)number]),
             FieldType.Enum => Enum.ToObject(field.EnumType.ClrType, field.EnumType.Values[^1].Number),

@@ -31,7 +31,6 @@ public sealed record Cell(Shape Shape, Work Work, FaultKind Fault, Target Target
     private bool HasWork => Work switch
     {
         Work.Votes => Shape is Shape.Three or Shape.Five,
-        Work.Drill => Shape != Shape.Two,
         Work.RemoveNode => Shape != Shape.TwoAndArbiter,
         _ => true,
     };

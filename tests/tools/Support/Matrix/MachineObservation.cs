@@ -63,6 +63,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>The cluster was in two-node mode then, even if it has grown since.</summary>
     public bool WasPoweredOffAsOneOfTwo { get; init; }
 
+    /// <summary>Beside the cell's fault, its fence device did not answer for a while.</summary>
+    public bool HadSilentDevice { get; init; }
+
     /// <summary>A client on it was granted each of a number of unused names.</summary>
     public bool TakesLocks { get; init; }
 

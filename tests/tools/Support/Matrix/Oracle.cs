@@ -110,7 +110,8 @@ public static class Oracle
     private static bool LostRace(Observation seen, MachineObservation loser) =>
         (seen.IsTwoNode || loser.WasPoweredOffAsOneOfTwo) && seen.Machines.Concat(seen.Removed).Any(winner =>
             winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut, WasPoweredOff: false }
-            && (loser.IsDrained || loser.WasPoweredOffBeforeWork || !(winner.IsDrained || winner.IsInMaintenance)));
+            && (loser.IsDrained || loser.WasPoweredOffBeforeWork || winner.HadSilentDevice
+                || !(winner.IsDrained || winner.IsInMaintenance)));
 
     /// <summary>Why nothing at all has to work. One of two nodes is a majority once the other is known to be stopped.</summary>
     private static Excuse? Outage(IReadOnlyList<MachineObservation> all, bool isTwoNode)

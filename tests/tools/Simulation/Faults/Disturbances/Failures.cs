@@ -32,7 +32,7 @@ internal sealed class Failures(World world, Stage stage)
     public void Hang(Machine victim)
     {
         // One of two nodes commits its verdict only after its turn and its device's delay.
-        long turn = world.Plan.Quorum.TwoNode ? SimTime.Of(world.Plan.Quorum.TwoNodeDelay) + SimTime.Ms(800) : 0;
+        long turn = stage.TurnOfPair;
         victim.Pause(s_forEver);
         ExpectDown(Forfeit(victim), Bound(victim, stage.Tolerance + turn), $"{victim.Name}, which hangs,");
     }
@@ -120,7 +120,7 @@ internal sealed class Failures(World world, Stage stage)
         other.Clock.ChangeRate(victim.Clock.Rate);
         Incarnation[] both = [Forfeit(victim), Forfeit(other)];
         stage.ChangeTolerance(former > 2 * delay && stage.Random.Chance(0.5) ? former - delay : former + delay);
-        long bound = Bound(victim, SimTime.Of(former + (2 * delay)) + SimTime.Seconds(1));
+        long bound = Bound(victim, SimTime.Of(former + delay) + stage.TurnOfPair);
         stage.CutOff(victim, bound);
         stage.Expect("two-node", "one side continues", bound, () => both.Any(world.Checks.Disturbances.IsDown));
         stage.Settle();

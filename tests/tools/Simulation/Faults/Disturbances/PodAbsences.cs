@@ -42,7 +42,7 @@ internal sealed class PodAbsences(World world, Stage stage)
         }
 
         // One of two nodes commits its verdict only after its turn, the fence and an election.
-        long turn = world.Plan.Quorum.TwoNode ? SimTime.Of(world.Plan.Quorum.TwoNodeDelay) + SimTime.Seconds(3) : 0;
+        long turn = stage.TurnOfPair + (world.Plan.Quorum.TwoNode ? SimTime.Seconds(3) : 0);
         long bound = (long)((stage.Tolerance + turn + SimTime.Ms(300)) / SimClock.SlowestRate);
         stage.Expect("L2", $"{victim.Name}, which failed, is down", bound, () => world.Checks.Disturbances.IsDown(incarnation));
     }

@@ -98,6 +98,19 @@ internal sealed class Stage(World world)
         world.After(span, () => cut.Undo(world.Network, !isOneWay));
     }
 
+    /// <summary>How much later than the tolerance the second of two nodes acts: a turn, its gap, and a delay.</summary>
+    public long TurnOfPair
+    {
+        get
+        {
+            TimeSpan turn = Settings.Timing.LeaseBound + TimeSpan.FromSeconds(2.8)
+                + (world.Plan.FencingLevels * world.Plan.Fencing.AttemptDeadline);
+            long length = Math.Max(SimTime.Of(turn), SimTime.Of(world.Plan.Quorum.TwoNodeDelay));
+            long second = (long)((Tolerance + length) * Settings.Timing.ClockRateBound);
+            return world.Plan.Quorum.TwoNode ? second - Tolerance + SimTime.Ms(800) : 0;
+        }
+    }
+
     public Machine Other(Machine machine) => (Machine)Victim.Other(world, Random, machine);
 
     private bool IsHealthy() =>

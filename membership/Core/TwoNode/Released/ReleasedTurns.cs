@@ -2,7 +2,10 @@ using Cluster.Consensus;
 
 namespace Cluster.Membership;
 
-/// <summary>How long one of two nodes waits, after its silent peer's lease is over, before it fences that peer.</summary>
+/// <summary>
+/// How long one of two nodes waits, after its silent peer's lease is over, before it fences a peer that may run 0.9.0 or an earlier
+/// release. Such a peer keeps no schedule, and counts on these rules. They keep only the first attempts apart.
+/// </summary>
 /// <remarks>
 /// <para>Safety rests on evidence alone. The waits spare a peer within the tolerance (L5), and keep two nodes that lose each
 /// other at the same moment from acting at the same moment. Let E be the part of the tolerance beyond the lease, and d the delay.
@@ -22,7 +25,7 @@ namespace Cluster.Membership;
 /// <para>7. <em>A daemon that has yet to resume</em> can't tell when its peer began to count. It comes d after the latest turn
 /// that the peer may have.</para>
 /// </remarks>
-internal sealed class FenceTurns(MembershipOptions options, SettingsInForce settings, ClusterState state, PeerSilence silence)
+internal sealed class ReleasedTurns(MembershipOptions options, SettingsInForce settings, ClusterState state, PeerSilence silence)
 {
     // In tolerances of debt. One silence adds at most 1, so it skips neither a turn nor the gap after it.
     private const double FlappingTurn = 2;
@@ -48,11 +51,6 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     private TimeSpan Missed =>
         StoppingSince is { } since ? Max(TimeSpan.Zero, since - silence.Since - settings.Timing.LeaseBound) : TimeSpan.Zero;
 
-    /// <summary>The silence that neither node fences.</summary>
-    public static TimeSpan Tolerated(MembershipTiming timing) => timing.Tolerance > TimeSpan.Zero
-        ? Max(timing.LeaseBound, timing.Tolerance + SilenceAllowance.MarginOf(timing))
-        : timing.LeaseBound;
-
     /// <summary>After both nodes have had their turn at a flapping peer, the favoured one has the next.</summary>
     public static double Wrap(double debt) => debt < SilenceDebt.Max + FlappingRound ? debt : debt - FlappingRound;
 
@@ -61,7 +59,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     /// <param name="now">The time.</param>
     public void NoticeSettings(bool isLeader, MonotonicTime confirmedAt, MonotonicTime now)
     {
-        TimeSpan wait = Tolerated(settings.Timing) - settings.Timing.LeaseBound;
+        TimeSpan wait = PairTurns.Tolerated(settings.Timing) - settings.Timing.LeaseBound;
         _doubt = confirmedAt > _doubt?.At ? null : _doubt;
         if (wait != _applied && (isLeader || _doubt is not null))
         {
@@ -83,16 +81,13 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     /// <summary>By how much this node must act later than its peer.</summary>
     public TimeSpan TurnAgainst(NodeRecord peer) => IsFirst(peer) && !Yields(peer) ? TimeSpan.Zero : Delay;
 
-    /// <summary>Rule 6: whether a node lets its peer go first, whichever is favoured.</summary>
-    public static bool Yields(NodeRecord node, NodeRecord peer, ClusterState state) =>
-        node.Intent == NodeIntent.Drain && IsWorking(peer, state);
-
     /// <summary>
     /// Whether this daemon stops unannounced, beside a peer that is to go on working. It does not postpone its turn beyond its
     /// own exit, because nothing would then fence a peer that hangs.
     /// </summary>
     public bool LeavesWorkTo(NodeRecord peer) =>
-        StoppingSince is not null && state.FindNode(options.Self) is { Intent: NodeIntent.Serve } && IsWorking(peer, state)
+        StoppingSince is not null && state.FindNode(options.Self) is { Intent: NodeIntent.Serve }
+        && FirstTurn.IsWorking(peer, state)
         && (Missed <= Delay / 4 || _applied + Turn(IsFirst(peer), yields: true) + RoundUp(Missed) - Missed < LateLeaveWait);
 
     /// <summary>For how long this node had missed its peer, and still sent to it, when it began to stop.</summary>
@@ -118,13 +113,10 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    private static bool IsWorking(NodeRecord peer, ClusterState state) =>
-        peer is { Intent: NodeIntent.Serve, State: NodeLifeState.Up } && state.OpenOperation(peer.Id, peer.Incarnation) is null;
-
     private bool IsFirst(NodeRecord peer) =>
         state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
 
-    private bool Yields(NodeRecord peer) => state.FindNode(options.Self) is { } own && Yields(own, peer, state);
+    private bool Yields(NodeRecord peer) => state.FindNode(options.Self) is { } own && FirstTurn.Yields(own, peer, state);
 
     private TimeSpan WaitFor(NodeRecord peer, bool isFirst)
     {
@@ -146,7 +138,8 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
 
         if (IsResuming && state.FindNode(options.Self) is { } own)
         {
-            return Max(Max(own.RestartGrace, peer.RestartGrace), last) + Turn(!isFirst, Yields(peer, own, state)) + Delay;
+            TimeSpan peers = Turn(!isFirst, FirstTurn.Yields(peer, own, state));
+            return Max(Max(own.RestartGrace, peer.RestartGrace), last) + peers + Delay;
         }
 
         if (isRestarting || _doubt is not null)
@@ -154,13 +147,7 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
             return (isRestarting ? Max(peer.RestartGrace, last) : last) + turn;
         }
 
-        bool isFlapping = HasTolerance && silence.Debt >= SilenceDebt.Max;
-        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.TolerateFlapping))
-        {
-            isFlapping = false;
-        }
-
-        if (isFlapping && !yields)
+        if (HasTolerance && silence.IsFlapping && !yields)
         {
             bool hasTurn = silence.Debt - SilenceDebt.Max - (isFirst ? 0 : FlappingRound / 2) is >= 0 and < FlappingTurn;
             return hasTurn ? TimeSpan.Zero : isFirst ? last : _applied + turn;
