@@ -9,18 +9,32 @@ internal static class HistoryScreen
 {
     public static void Write(IAnsiConsole console, FenceOperationPage page)
     {
-        if (page.Operations.Count == 0)
+        if (page.Operations.Count == 0 && page.Unrecorded is null)
         {
             console.MarkupLine("The ledger holds no such fence operation.");
             return;
         }
 
-        Screen.Table(console, ["operation", "when (UTC)", "node", "what", "who and why", "evidence", "outcome"], page.Operations.SelectMany(Rows));
+        Screen.Table(
+            console,
+            ["operation", "when (UTC)", "node", "what", "who and why", "evidence", "outcome"],
+            Rows(page.Unrecorded).Concat(page.Operations.SelectMany(Rows)));
         if (page.Next is { } next)
         {
             console.MarkupLine(Screen.Text($"There are more: clusterctl fence history --before {next}"));
         }
     }
+
+    private static IEnumerable<string[]> Rows(UnrecordedFenceDocument? fence) => fence is { Attempts: [var first, ..] }
+        ?
+        [
+            [
+                "none yet", Time(first.StartedAt, "yyyy-MM-dd HH:mm:ss"), fence.Node, "off", $"{first.Executor}: its peer is silent", "",
+                "not recorded without quorum",
+            ],
+            .. fence.Attempts.Select(attempt => Row(attempt, Outcome(attempt))),
+        ]
+        : [];
 
     private static IEnumerable<string[]> Rows(FenceOperationDocument operation)
     {
@@ -39,20 +53,24 @@ internal static class HistoryScreen
 
             bool isLeftCut = operation.Evidence == Evidence.FabricCut
                 && attempt is { Action: FenceAttemptAction.On, State: FenceAttemptState.Succeeded };
-            string devices = attempt.Device ?? (attempt.Devices.Count > 0 ? string.Join(", ", attempt.Devices) : "its devices");
-            yield return
-            [
-                "", Time(attempt.StartedAt, "           HH:mm:ss"), "", $"{attempt.Number}. {Words.Of(attempt.Action)}",
-                $"by {devices} from {attempt.Executor}{(attempt.Level > 0 ? $", level {attempt.Level}" : "")}",
-                attempt.Evidence == Evidence.None ? "" : Words.Of(attempt.Evidence),
-                isLeftCut ? "left cut off" : Outcome(attempt),
-            ];
+            yield return Row(attempt, isLeftCut ? "left cut off" : Outcome(attempt));
         }
 
         foreach (ReleaseStepDocument step in steps)
         {
             yield return Row(step);
         }
+    }
+
+    private static string[] Row(FenceAttemptDocument attempt, string outcome)
+    {
+        string devices = attempt.Device ?? (attempt.Devices.Count > 0 ? string.Join(", ", attempt.Devices) : "its devices");
+        return
+        [
+            "", Time(attempt.StartedAt, "           HH:mm:ss"), "", $"{attempt.Number}. {Words.Of(attempt.Action)}",
+            $"by {devices} from {attempt.Executor}{(attempt.Level > 0 ? $", level {attempt.Level}" : "")}",
+            attempt.Evidence == Evidence.None ? "" : Words.Of(attempt.Evidence), outcome,
+        ];
     }
 
     private static string[] Row(ReleaseStepDocument step) =>

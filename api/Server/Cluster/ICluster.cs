@@ -43,6 +43,9 @@ internal interface ICluster : IClusterHistory
     /// <summary>Fence operations.</summary>
     Task<IReadOnlyList<FenceOperationDocument>> ReadOperationsAsync(OperationQuery query, CancellationToken cancellation);
 
+    /// <summary>This node's attempts on its peer that the ledger can't hold yet; null without any.</summary>
+    Task<UnrecordedFenceDocument?> ReadUnrecordedFenceAsync(CancellationToken cancellation);
+
     /// <summary>One fence operation, or null.</summary>
     Task<FenceOperationDocument?> ReadOperationAsync(ulong id, CancellationToken cancellation);
 

@@ -44,6 +44,32 @@ internal static class OperationProjection
         };
     }
 
+    public static UnrecordedFenceDocument? Of(IReadOnlyList<PairAttempt> attempts, ClusterState state) =>
+        attempts is [var first, ..] && state.FindNode(first.Target) is { } peer
+            ? new(peer.Name, [.. attempts.Select(each => Of(each, state))])
+            : null;
+
+    private static FenceAttemptDocument Of(PairAttempt attempt, ClusterState state) => new()
+    {
+        Number = attempt.Number,
+        Executor = state.FindNode(attempt.Executor)?.Name ?? attempt.Executor.ToString(),
+        Level = attempt.Level.Number,
+        Devices = [.. attempt.Level.Devices],
+        Action = FenceAttemptAction.Off,
+        State = attempt.Outcome switch
+        {
+            null => FenceAttemptState.Running,
+            { Succeeded: true } => FenceAttemptState.Succeeded,
+            _ => FenceAttemptState.Failed,
+        },
+        Evidence = DocumentMap.Of(attempt.Outcome?.Evidence ?? default),
+        Failure = DocumentMap.Optional(attempt.Outcome?.Failure ?? ""),
+        Detail = DocumentMap.Optional(attempt.Outcome?.Detail ?? ""),
+        Device = DocumentMap.Optional(attempt.Outcome?.Device ?? ""),
+        StartedAt = DocumentMap.Time(attempt.StartedAtUnixMs),
+        TookMs = (long?)attempt.Outcome?.Took.TotalMilliseconds,
+    };
+
     private static FenceAttemptDocument Of(FenceAttempt attempt, ClusterState state) => new()
     {
         Number = attempt.Number,

@@ -184,6 +184,10 @@ internal sealed partial class RuntimeCluster(
             cancellation);
 
     /// <inheritdoc/>
+    public Task<UnrecordedFenceDocument?> ReadUnrecordedFenceAsync(CancellationToken cancellation) =>
+        OnLoopAsync((node, state, _) => OperationProjection.Of(node.UnrecordedAttempts, state), cancellation);
+
+    /// <inheritdoc/>
     public Task<FenceOperationDocument?> ReadOperationAsync(ulong id, CancellationToken cancellation) => OnLoopAsync(
         (node, state, _) => state.FindOperation(new OperationId(id)) is { } operation ? OperationProjection.Of(operation, state) : null,
         cancellation);

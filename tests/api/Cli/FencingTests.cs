@@ -270,6 +270,11 @@ public sealed class FencingTests
         Terminal nothing = New(api);
         Assert.Equal(0, await nothing.RunAsync("fence", "history", "n9"));
         Assert.Contains("holds no such", nothing.Out, StringComparison.Ordinal);
+
+        api.Cluster.UnrecordedFence = new("n9", [failed]);
+        Terminal pair = New(api);
+        Assert.Equal(0, await pair.RunAsync("fence", "history", "n9"));
+        Assert.Matches(@"(?s)n9 +off .*not recorded without quorum.*by bmc from n1, level 1 +failed \(unreachable\)", pair.Out);
     }
 
     [Fact]

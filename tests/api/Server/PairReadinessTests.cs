@@ -51,6 +51,25 @@ public sealed class PairReadinessTests : IDisposable
         Assert.Empty(agent.Orders);
     }
 
+    [Fact]
+    public async Task A_device_that_does_not_answer_in_time_gets_no_order_and_is_named()
+    {
+        var agent = new FileAgent(_folder, "off on reboot status");
+        string device = $"{{ name: bmc, agent: exec, targets: [n2], parameters: {{ agent: {agent.Path} }} }}";
+        string settings = $"{TwoNode}\nfencing: {{ attemptDeadline: 4s, devices: [{device}] }}";
+        await using var nodes = new ProcessNodes(2) { Hosted = [0], Extra = settings };
+        await StartAsync(nodes);
+        await ShowsAsync(nodes, "/v1/cluster", $"\"featureLevel\":{FeatureLevels.Understood}");
+        await ShowsAsync(nodes, "/v1/nodes/n2", "\"ready\"");
+
+        agent.FallSilent();
+        nodes[1].Crash();
+
+        await ShowsAsync(nodes, "/v1/fencing/operations", "It got no order to switch off.");
+        await ShowsAsync(nodes, "/v1/cluster", "with bmc failed");
+        Assert.Empty(agent.Orders);
+    }
+
     private static async Task StartAsync(ProcessNodes nodes)
     {
         await nodes.StartAsync(0, 1);

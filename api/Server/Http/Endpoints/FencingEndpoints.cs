@@ -50,7 +50,11 @@ internal static class FencingEndpoints
         IReadOnlyList<FenceOperationDocument> operations = await cluster.ReadOperationsAsync(query, cancellation).ConfigureAwait(false);
         bool more = operations.Count > most;
         FenceOperationDocument[] page = [.. operations.Take(most)];
-        return TypedResults.Ok(new FenceOperationPage(page, more ? page[^1].Id.ToString(CultureInfo.InvariantCulture) : null));
+        UnrecordedFenceDocument? own = from == 0 ? await cluster.ReadUnrecordedFenceAsync(cancellation).ConfigureAwait(false) : null;
+        return TypedResults.Ok(new FenceOperationPage(page, more ? page[^1].Id.ToString(CultureInfo.InvariantCulture) : null)
+        {
+            Unrecorded = query.Node is null || query.Node == own?.Node ? own : null,
+        });
     }
 
     private static async Task<Ok<FenceOperationDocument>> GetOperationAsync(

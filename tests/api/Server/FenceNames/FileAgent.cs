@@ -19,7 +19,8 @@ internal sealed class FileAgent
             metadata) echo '<?xml version="1.0" ?><resource-agent name="fence_file"><parameters><parameter name="plug"/></parameters><actions>{tags}</actions></resource-agent>'; exit 0 ;;
             off|on) echo "$action" >> {folder["calls"]}; printf $action > {folder["power"]}
                 [ $action = off ] && [ -f {folder["pid"]} ] && kill -9 $(cat {folder["pid"]}) ;;
-            status) [ "$(cat {folder["power"]})" = on ] || exit 2 ;;
+            status) [ ! -f {folder["silent"]} ] || sleep 60
+                [ "$(cat {folder["power"]})" = on ] || exit 2 ;;
             esac
             exit 0
             """);
@@ -29,6 +30,9 @@ internal sealed class FileAgent
 
     /// <summary>From now on switching off kills this process.</summary>
     public void Feeds(int processId) => File.WriteAllText(_folder["pid"], $"{processId}");
+
+    /// <summary>From now on it does not answer when it is asked for the power state.</summary>
+    public void FallSilent() => File.WriteAllText(_folder["silent"], "");
 
     public string Power => File.ReadAllText(_folder["power"]);
 

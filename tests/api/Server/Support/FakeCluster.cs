@@ -221,6 +221,10 @@ internal sealed partial class FakeCluster : ICluster
     public Task<FenceOperationDocument?> ReadOperationAsync(ulong id, CancellationToken cancellation) =>
         Task.FromResult(Interlocked.Exchange(ref _once, null) ?? Operations.FirstOrDefault(each => each.Id == id));
 
+    public UnrecordedFenceDocument? UnrecordedFence { get; set; }
+
+    public Task<UnrecordedFenceDocument?> ReadUnrecordedFenceAsync(CancellationToken cancellation) => Task.FromResult(UnrecordedFence);
+
     /// <summary>The next question for an operation is answered with this one.</summary>
     public void AnswerOnce(FenceOperationDocument operation) => _once = operation;
 
