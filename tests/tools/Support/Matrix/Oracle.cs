@@ -109,7 +109,7 @@ public static class Oracle
 
     private static bool LostRace(Observation seen, MachineObservation loser) =>
         (seen.IsTwoNode || loser.WasPoweredOffAsOneOfTwo) && seen.Machines.Concat(seen.Removed).Any(winner =>
-            winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut, WasPoweredOff: false }
+            winner is { Fault: FaultKind.Cut or FaultKind.OneWayCut } and ({ WasPoweredOff: false } or { IsFenceRequested: true })
             && (loser.IsDrained || loser.WasPoweredOffBeforeWork || winner.HadSilentDevice
                 || !(winner.IsDrained || winner.IsInMaintenance)));
 
@@ -120,6 +120,13 @@ public static class Oracle
         MachineObservation[] present = [.. voters.Where(each => !each.IsAbsent && (each.IsOn || !each.IsFenceRequested))];
         if (isTwoNode && present is [{ HasBootedSinceFault: false } survivor])
         {
+            // A new daemon can't know what a peer did that it has never heard.
+            if (survivor.Fault is FaultKind.DaemonDeath or FaultKind.DaemonHang
+                && voters.Any(each => each is { IsFenceRequested: true, IsOn: false }))
+            {
+                return Excuse.NoMajority;
+            }
+
             bool mayPeerRun = voters.Any(each => each.IsAbsent && each.IsOn);
             return survivor.IsInMaintenance && mayPeerRun ? Excuse.InMaintenance
                 : all.Select(Wait).FirstOrDefault(rule => rule == Excuse.NoEvidence);
