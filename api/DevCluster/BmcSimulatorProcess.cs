@@ -26,6 +26,7 @@ public sealed class BmcSimulatorProcess(Process started) : BmcProcess(started)
                 {
                     BmcTrouble.StaysOn => ["--stay-on"],
                     BmcTrouble.Slow => ["--delay-ms", "150"],
+                    BmcTrouble.Sluggish => ["--off-takes-ms", "12000", "--restart-ms", "3000", "--refuse-ms", "5000"],
                     _ => Array.Empty<string>(),
                 },
                 .. system is { } known ? ["--guid", known.ToString()] : Array.Empty<string>(),

@@ -211,7 +211,7 @@ public sealed class LocalCluster : IAsyncDisposable
             return await AddBmcAsync(at, () => model.StartAsync(at, node, Options.BmcTrouble)).ConfigureAwait(false);
         }
 
-        if (IpmiSimProcess.Installed && Options.BmcTrouble is not (BmcTrouble.StaysOn or BmcTrouble.Slow))
+        if (IpmiSimProcess.Installed && Options.BmcTrouble is not (BmcTrouble.StaysOn or BmcTrouble.Slow or BmcTrouble.Sluggish))
         {
             BmcKind = "ipmi_sim";
             IpmiSimOptions options = new()

@@ -113,4 +113,7 @@ public enum BmcTrouble
 
     /// <summary>The addresses of the last two nodes' BMCs are exchanged in every configuration.</summary>
     Swapped,
+
+    /// <summary>They need 12 s to switch off and are then silent, and refuse an order soon after the opposite one.</summary>
+    Sluggish,
 }

@@ -10,6 +10,7 @@ internal sealed class BmcCommands(BmcOptions options, BmcFaults faults, Dictiona
 
     private const int Operator = 3;
     private const byte NoPrivilege = 0xD4;
+    private const byte NotInThisState = 0xD5;
     private const byte NoSuchCommand = 0xC1;
     private const byte OutOfRange = 0xC9;
     private const byte Unspecified = 0xFF;
@@ -17,17 +18,31 @@ internal sealed class BmcCommands(BmcOptions options, BmcFaults faults, Dictiona
     private readonly Lock _lock = new();
     private readonly List<byte> _controls = [];
     private long _offAt;
+    private (bool IsOn, long At)? _change;
+
+    /// <summary>Whether it is restarting, as some do when their host loses power.</summary>
+    public bool IsSilent => _change is (false, var at) && Stopwatch.GetElapsedTime(at) < faults.SilentAfterOff;
 
     /// <summary>The power as the BMC tells it.</summary>
     public bool PowerIsOn()
     {
+        Advance();
+        return options.Power.IsOn();
+    }
+
+    /// <summary>Carries out an order to power down whose time has come.</summary>
+    public void Advance()
+    {
         if (_offAt != 0 && Stopwatch.GetTimestamp() >= _offAt)
         {
-            _offAt = 0;
-            options.Power.Set(false);
+            Switch(on: false);
         }
+    }
 
-        return options.Power.IsOn();
+    private void Switch(bool on)
+    {
+        (_offAt, _change) = (0, (on, Stopwatch.GetTimestamp()));
+        options.Power.Set(on);
     }
 
     /// <summary>The chassis controls that were accepted, in order.</summary>
@@ -132,6 +147,13 @@ internal sealed class BmcCommands(BmcOptions options, BmcFaults faults, Dictiona
             return (0xCC, []);
         }
 
+        bool isTooSoon = _change is var (isOn, at) && isOn != (control == 1) && Stopwatch.GetElapsedTime(at) < faults.RefusesAfterChange;
+        if (isTooSoon || faults.OrdersRefused > 0)
+        {
+            faults.OrdersRefused -= isTooSoon ? 0 : 1;
+            return (NotInThisState, []);
+        }
+
         lock (_lock)
         {
             _controls.Add(control);
@@ -139,14 +161,13 @@ internal sealed class BmcCommands(BmcOptions options, BmcFaults faults, Dictiona
 
         if (control == 1)
         {
-            _offAt = 0;
-            options.Power.Set(true);
+            Switch(on: true);
         }
         else if (faults.OffOrdersLost > 0)
         {
             faults.OffOrdersLost--;
         }
-        else if (!faults.StaysOn)
+        else if (!faults.StaysOn && _offAt == 0)
         {
             _offAt = Stopwatch.GetTimestamp() + (long)(faults.OffTakes.TotalSeconds * Stopwatch.Frequency);
             PowerIsOn();

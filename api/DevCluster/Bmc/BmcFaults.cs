@@ -15,6 +15,15 @@ public sealed class BmcFaults
     /// <summary>How long after the order the power really goes down.</summary>
     public TimeSpan OffTakes { get; set; }
 
+    /// <summary>For how long it answers nothing once the power has gone down.</summary>
+    public TimeSpan SilentAfterOff { get; set; }
+
+    /// <summary>For how long after a change of power it refuses the opposite order as "not supported in the present state".</summary>
+    public TimeSpan RefusesAfterChange { get; set; }
+
+    /// <summary>Refuses so many orders in the same way, then obeys.</summary>
+    public int OrdersRefused { get; set; }
+
     /// <summary>Loses every n-th packet that comes in; 0 loses none.</summary>
     public int LoseEveryRequest { get; set; }
 

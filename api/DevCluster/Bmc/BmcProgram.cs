@@ -18,6 +18,9 @@ public static class BmcProgram
               --stay-on             accept power down and leave the power on
               --silent              answer nothing
               --delay-ms N          hold each answer back
+              --off-takes-ms N      let the power go down this long after the order
+              --restart-ms N        then answer nothing for this long
+              --refuse-ms N         refuse the opposite order for this long after a change of power
               --lose-every N        lose every N-th request
             Prints 'ready' when it listens, and runs until SIGTERM or SIGINT.
             """;
@@ -38,7 +41,7 @@ public static class BmcProgram
         string[] known =
         [
             "address", "port", "user", "password-file", "power-command", "suites", "guid",
-            "stay-on", "silent", "delay-ms", "lose-every",
+            "stay-on", "silent", "delay-ms", "lose-every", "off-takes-ms", "restart-ms", "refuse-ms",
         ];
         if (values.Keys.Except(known).FirstOrDefault() is { } unknown)
         {
@@ -72,11 +75,23 @@ public static class BmcProgram
         });
         bmc.Faults.StaysOn = values.ContainsKey("stay-on");
         bmc.Faults.Silent = values.ContainsKey("silent");
-        bmc.Faults.Delay = TimeSpan.FromMilliseconds(values.TryGetValue("delay-ms", out var delay) ? Number(delay) : 0);
+        bmc.Faults.Delay = Span("delay-ms");
+        bmc.Faults.OffTakes = Span("off-takes-ms");
+        bmc.Faults.SilentAfterOff = Span("restart-ms");
+        bmc.Faults.RefusesAfterChange = Span("refuse-ms");
         bmc.Faults.LoseEveryRequest = values.TryGetValue("lose-every", out var every) ? Number(every) : 0;
         Console.WriteLine("ready");
-        await Task.WhenAny(bmc.Completion, Task.Delay(Timeout.Infinite, stop.Token));
+
+        // An order takes effect even if its sender has died and asks no more.
+        var pause = bmc.Faults.OffTakes > TimeSpan.Zero ? 50 : Timeout.Infinite;
+        while (await Task.WhenAny(bmc.Completion, Task.Delay(pause, stop.Token)) != bmc.Completion && !stop.IsCancellationRequested)
+        {
+            bmc.Advance();
+        }
+
         return 0;
+
+        TimeSpan Span(string name) => TimeSpan.FromMilliseconds(values.TryGetValue(name, out var text) ? Number(text) : 0);
 
         void Stop(PosixSignalContext context)
         {

@@ -65,6 +65,15 @@ public sealed class SimulatedBmc : IAsyncDisposable
     /// <summary>Ends when the BMC does; fails when it failed.</summary>
     public Task Completion => _loop;
 
+    /// <summary>Lets the power go down if that is due. Otherwise that happens with the next question for the power.</summary>
+    public void Advance()
+    {
+        lock (_sessions)
+        {
+            _commands.Advance();
+        }
+    }
+
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
@@ -94,7 +103,7 @@ public sealed class SimulatedBmc : IAsyncDisposable
             }
 
             var request = Interlocked.Increment(ref _requests);
-            if (Faults.Silent || Hits(Faults.LoseEveryRequest, request))
+            if (Faults.Silent || _commands.IsSilent || Hits(Faults.LoseEveryRequest, request))
             {
                 continue;
             }

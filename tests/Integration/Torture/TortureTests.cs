@@ -29,6 +29,10 @@ public class TortureTests
 
     [Fact]
     [Tier(Tier.Full)]
+    public Task A_hung_node_is_replaced_through_slow_devices() => PassAsync(2, "--cell three/none/hang --slow-devices");
+
+    [Fact]
+    [Tier(Tier.Full)]
     public Task A_sample_of_cells_and_overlapping_pairs_passes() => PassAsync(30, "--jobs 3");
 
     private static async Task PassAsync(int rounds, string options)

@@ -73,6 +73,7 @@ internal sealed class Room : IAsyncDisposable
                 Arbiter = arbiter,
                 Engine = plan.Engine,
                 WithFenceDevices = false,
+                BmcTrouble = plan.HasSlowDevices ? BmcTrouble.Sluggish : BmcTrouble.None,
                 MoreConfiguration = "log: { segmentKib: 1024 }\n"
                     + (cell.Shape == Shape.Two ? "quorum: { twoNode: true }\n" : ""),
                 Boot = node => Prepare(new Machine(node) { IsArbiter = node.Id == arbiter }, plan, programs),

@@ -14,6 +14,9 @@ public sealed record RoundPlan(Cell Cell, FaultKind Second, string Engine, int S
     public static IReadOnlyList<FaultKind> SecondFaults { get; } =
         [.. Enum.GetValues<FaultKind>().Where(kind => kind != FaultKind.Blackout)];
 
+    /// <summary>Its BMCs take time, fall silent and refuse.</summary>
+    public bool HasSlowDevices { get; init; }
+
     /// <summary>Its machines also run the users that make resources move.</summary>
     public bool HasSlowLink => Cell.Fault == FaultKind.SlowLockLink || Second == FaultKind.SlowLockLink;
 
@@ -30,5 +33,6 @@ public sealed record RoundPlan(Cell Cell, FaultKind Second, string Engine, int S
 
     /// <summary>The options that select this round.</summary>
     public override string ToString() =>
-        $"--cell {Cell}{(Second == FaultKind.None ? "" : $" --with {Cell.Word(Second)}")} --engine {Engine} --seed {Seed}";
+        $"--cell {Cell}{(Second == FaultKind.None ? "" : $" --with {Cell.Word(Second)}")} --engine {Engine} --seed {Seed}"
+        + (HasSlowDevices ? " --slow-devices" : "");
 }

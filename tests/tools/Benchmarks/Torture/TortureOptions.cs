@@ -20,6 +20,8 @@ public sealed record TortureOptions
           --cell PATTERN   only these cells: SHAPE/WORK/FAULT/TARGET/PHASE/passing|permanent, as in 'two,three/*/cut'
           --with FAULT     a second, passing fault on another machine, or none (default: in a third of the rounds,
                            and none with --cell)
+          --slow-devices   BMCs need 12 s to switch off, fall silent and refuse for a while (default: in a quarter of the
+                           rounds with more than two nodes, and in none with --cell)
           --engine NAME    built-in or dotnext (default: both)
           --watch SECONDS  observe for at least this long after the work and the faults (default 40)
           --logs FOLDER    where failed rounds leave their logs (default artifacts/torture)
@@ -50,6 +52,8 @@ public sealed record TortureOptions
 
     private string? Engine { get; init; }
 
+    private bool SlowDevices { get; init; }
+
     /// <exception cref="FormatException">The command line is not understood.</exception>
     public static TortureOptions Parse(IReadOnlyList<string> args)
     {
@@ -69,6 +73,7 @@ public sealed record TortureOptions
                 "--with" => options with { Second = OneOf(name, Value(), RoundPlan.SecondFaults, kind => Cell.Word(kind)) },
                 "--engine" => options with { Engine = OneOf(name, Value(), [Engines.BuiltIn, Engines.DotNext], each => each) },
                 "--logs" => options with { Logs = Value() },
+                "--slow-devices" => options with { SlowDevices = true },
                 "--list" => options with { List = true },
                 "--help" or "-h" => options with { Help = true },
                 _ => throw new FormatException($"{name} is not known"),
@@ -115,6 +120,7 @@ public sealed record TortureOptions
         return plan with
         {
             Second = Second ?? (isPair ? second : FaultKind.None),
+            HasSlowDevices = SlowDevices || (Cells.Count == 0 && cell.Shape != Shape.Two && plan.Draw("devices", 0, 4) == 0),
             Engine = Engine ?? (isDotNext ? Engines.DotNext : Engines.BuiltIn),
         };
     }
