@@ -55,7 +55,8 @@ internal sealed class OffAction(AgentRun run)
 
             if (timeIsUp)
             {
-                return (lastRead == PowerState.Unknown ? seen : StillOn()) with { IsOffUnfinished = _inDoubt };
+                var unread = seen with { Detail = $"{seen.Detail} Before that it accepted the order to switch {run.Target} off." };
+                return (lastRead == PowerState.Unknown ? unread : StillOn()) with { IsOffUnfinished = _inDoubt };
             }
 
             await run.PauseAsync(_backoff.Next()).ConfigureAwait(false);

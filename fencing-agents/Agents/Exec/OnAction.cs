@@ -34,8 +34,8 @@ internal sealed class OnAction(AgentRun run)
             if (power == PowerState.On)
             {
                 var order = accepted
-                    ? $"{run.Agent} was ordered to switch {run.Target} on" : $"{run.Explain("on", ordered)} Yet it";
-                return FenceResult.Done(PowerState.On, $"{order} and then reported it on.");
+                    ? $"{run.Agent} was ordered to switch {run.Target} on and" : $"{run.Explain("on", ordered)} Yet it";
+                return FenceResult.Done(PowerState.On, $"{order} then reported it on.");
             }
 
             lastRead = power == PowerState.Unknown ? lastRead : power;
@@ -49,7 +49,8 @@ internal sealed class OnAction(AgentRun run)
 
             if (timeIsUp)
             {
-                return failed is null || lastRead != PowerState.Unknown ? Unchanged(lastRead) : failed;
+                return failed is null || lastRead != PowerState.Unknown ? Unchanged(lastRead)
+                    : failed with { Detail = $"{failed.Detail} Before that it accepted the order to switch {run.Target} on." };
             }
 
             await run.PauseAsync(_backoff.Next()).ConfigureAwait(false);

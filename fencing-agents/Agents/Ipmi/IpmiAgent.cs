@@ -108,19 +108,23 @@ internal sealed class IpmiAgent(IpmiOptions options, ISecretSource secrets) : IF
     private static async Task<FenceResult> SwitchAsync(
         IpmiConnection bmc, PowerState wanted, Deadline deadline, CancellationToken cancellation)
     {
-        var (power, orders) = await PowerOrder.RunAsync(bmc, wanted, deadline, cancellation).ConfigureAwait(false);
+        var outcome = await PowerOrder.RunAsync(bmc, wanted, deadline, cancellation).ConfigureAwait(false);
+        var power = outcome.Power;
         var word = wanted.ToString().ToLowerInvariant();
         if (power == wanted)
         {
-            var detail = orders == 0
-                ? $"{bmc.Name} reports that the power was {word} already."
-                : $"{bmc.Name} was ordered to power {word} and then reported power {word}.";
+            var detail = outcome switch
+            {
+                { Accepted: > 0 } => $"{bmc.Name} was ordered to power {word} and then reported power {word}.",
+                { Refused: > 0 } => $"{bmc.Name} {outcome.Answer(word)} yet then reported power {word}.",
+                _ => $"{bmc.Name} reports that the power was {word} already.",
+            };
             return wanted == PowerState.Off ? FenceResult.ObservedOff(detail) : FenceResult.Done(power, detail);
         }
 
         return FenceResult.Failed(
-            wanted == PowerState.Off ? FenceFailure.StillOn : FenceFailure.TimedOut,
-            $"{bmc.Name} accepted the order to power {word} ({orders}x) but still reported power "
+            outcome.Accepted == 0 ? FenceFailure.Device : wanted == PowerState.Off ? FenceFailure.StillOn : FenceFailure.TimedOut,
+            $"{bmc.Name} {outcome.Answer(word)} and still reported power "
             + $"{power.ToString().ToLowerInvariant()} after {deadline.Elapsed.TotalSeconds:0.0} s. "
             + $"Power the node {word} by hand and check the BMC.",
             power);

@@ -35,12 +35,12 @@ internal sealed class IpmiConnection(
             return true;
         });
 
-    public Task OrderAsync(PowerState wanted) =>
+    /// <inheritdoc cref="ChassisControl.RunAsync"/>
+    public Task<bool> OrderAsync(PowerState wanted) =>
         WithSessionAsync(async session =>
         {
             await SetSessionPrivilege.RaiseAsync(session, options, cancellation).ConfigureAwait(false);
-            await ChassisControl.RunAsync(session, options, wanted, cancellation).ConfigureAwait(false);
-            return wanted;
+            return await ChassisControl.RunAsync(session, options, wanted, cancellation).ConfigureAwait(false);
         });
 
     /// <summary>The system's GUID. It is asked for, within a share of the remaining time, only if the set-up had none.</summary>

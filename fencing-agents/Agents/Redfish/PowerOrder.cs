@@ -91,9 +91,12 @@ internal sealed class PowerOrder(
             // The BMC said "on" after the order and then nothing more: what an operator must know is both.
             throw new RedfishException(
                 error.Failure, Recovery.None,
-                $"{error.Message} Before that it was ordered to power {Word(wanted)} and {(_accepted > 0 ? "accepted" : "did not acknowledge it")}; the power state was last read as {power}.");
+                $"{error.Message} Before that it was ordered to power {Word(wanted)} and {Answer}; the power state was last read as {power}."
+                + (_refused is { IsSilence: false } refusal ? $" The refusal: {refusal.Message}" : ""));
         }
     }
+
+    private string Answer => _accepted > 0 ? "accepted" : _refused is { IsSilence: false } ? "refused" : "did not acknowledge it";
 
     private static string Word(PowerState wanted) => wanted == PowerState.Off ? "off" : "on";
 

@@ -95,7 +95,8 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
                 // A cut has many steps, so its "off" does not overrule an order that failed. Power is one fact, however it went off.
                 if (last == wanted && (wanted == PowerState.Off ? ordered || !options.IsFabric : !answer.HasSupplyOff))
                 {
-                    return Reached(wanted, Said($"{call.Name} was asked to switch {request.Target} {word} and then reported it {word}.", answer));
+                    var order = trouble is null ? $"{call.Name} was asked to switch {request.Target} {word} and" : $"{trouble.Message} Yet it";
+                    return Reached(wanted, Said($"{order} then reported it {word}.", answer));
                 }
             }
             catch (HttpFailure error) when (error.MayPass)
@@ -105,25 +106,20 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
             catch (HttpFailure error) when (!ordered && before is not null && error.Failure == FenceFailure.TimedOut)
             {
                 // The last try was cut short by the deadline; the ones before tell why there had to be so many.
-                return Failed(before, wanted, last, ordered);
+                return Failed(before, request, wanted, last, ordered);
             }
             catch (HttpFailure error) when (look.WasCutOff(error.Failure))
             {
                 return Unchanged(call, request, wanted, last);
             }
-            catch (HttpFailure error) when (ordered)
-            {
-                return FenceResult.Failed(
-                    error.Failure, $"{error.Message} Before that it accepted the order to switch {request.Target} {word}; it was last reported {Word(last)}.", last);
-            }
             catch (HttpFailure error)
             {
-                return Failed(error, wanted, last, ordered);
+                return Failed(error, request, wanted, last, ordered);
             }
 
             if (call.Remaining <= options.Poll)
             {
-                return trouble is { } failed ? Failed(failed, wanted, last, ordered) : Unchanged(call, request, wanted, last);
+                return trouble is { } failed ? Failed(failed, request, wanted, last, ordered) : Unchanged(call, request, wanted, last);
             }
 
             await call.PauseAsync(options.Poll).ConfigureAwait(false);
@@ -154,9 +150,15 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
         + $"Switch it {Word(wanted)} by hand and check the service.",
         last);
 
-    private static FenceResult Failed(HttpFailure error, PowerState wanted, PowerState last, bool ordered)
+    private static FenceResult Failed(HttpFailure error, FenceRequest request, PowerState wanted, PowerState last, bool ordered)
     {
-        if (wanted != PowerState.Off || last != PowerState.Off || ordered)
+        if (ordered)
+        {
+            return FenceResult.Failed(
+                error.Failure, $"{error.Message} Before that it accepted the order to switch {request.Target} {Word(wanted)}; it was last reported {Word(last)}.", last);
+        }
+
+        if (wanted != PowerState.Off || last != PowerState.Off)
         {
             return FenceResult.Failed(error.Failure, error.Message, last);
         }

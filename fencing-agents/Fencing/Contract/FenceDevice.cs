@@ -80,6 +80,10 @@ public sealed record FenceDevice(
         return own is { } limit && limit < granted ? limit : granted;
     }
 
+    /// <summary>How long a probe or a listing may take. A device that needs long to switch may need as long to answer.</summary>
+    /// <param name="usual">The time for a device without timeouts of its own.</param>
+    internal TimeSpan TimeForProbe(TimeSpan usual) => StatusTimeout ?? (OffTimeout > usual ? OffTimeout.Value : usual);
+
     /// <summary>What a target is called at the device; empty when nothing else is said.</summary>
     public IReadOnlyList<string> PlugsOf(string target) => Plugs.TryGetValue(target, out var plugs) ? plugs : [];
 }

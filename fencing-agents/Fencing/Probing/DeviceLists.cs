@@ -99,7 +99,7 @@ internal sealed class DeviceLists(FenceDeviceSet devices, ProberOptions options,
             return new FenceTargetList([], FenceFailure.Configuration, trouble);
         }
 
-        var deadline = configured.Device.TimeFor(FenceAction.Monitor, options.Deadline);
+        var deadline = configured.Device.TimeForProbe(options.Deadline);
         var list = await ProbeRun.GuardedAsync(
             configured,
             deadline + ProbeRun.Grace,

@@ -378,7 +378,8 @@ public sealed class PathProber
 
     private async Task<PathFinding?> ProbeAsync(FencePath path, bool waits, CancellationToken cancellation)
     {
-        var unlisted = await RequireListAsync(path.Device, path.Target, _options.Deadline, cancellation).ConfigureAwait(false);
+        var toList = _devices.Find(path.Device)?.TimeForProbe(_options.Deadline) ?? _options.Deadline;
+        var unlisted = await RequireListAsync(path.Device, path.Target, toList, cancellation).ConfigureAwait(false);
         if (_devices.Configured(path.Device) is not { } found)
         {
             return null;
@@ -386,7 +387,7 @@ public sealed class PathProber
 
         var configured = _devices.Healed(found);
         var nodes = _nodes;
-        var deadline = configured.Device.TimeFor(FenceAction.Monitor, _options.Deadline);
+        var deadline = configured.Device.TimeForProbe(_options.Deadline);
         var target = nodes.FirstOrDefault(node => node.Name == path.Target);
         var (plugs, doubt) = configured.PlugsOf(path.Target, nodes);
         var request = new ProbeRequest(path.Target, deadline)

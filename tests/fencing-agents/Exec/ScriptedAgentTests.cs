@@ -50,6 +50,15 @@ public sealed class ScriptedAgentTests
     }
 
     [Fact]
+    public async Task An_accepted_order_is_reported_although_the_status_then_fails()
+    {
+        await using var device = new ScriptedDevice("""[ $action = status ] && { echo 'Failed: no answer' >&2; exit 1; }; exit 0""");
+        var off = await device.RunAsync(FenceAction.Off, seconds: ShortDeadline.Seconds);
+        Assert.False(off.Succeeded);
+        Assert.Contains("Before that it accepted the order", off.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failed_order_is_a_failure_even_with_time_left()
     {
         await using var device = new ScriptedDevice("""[ $action = off ] && { echo 'Failed: no such outlet' >&2; exit 1; }; exit 0""");

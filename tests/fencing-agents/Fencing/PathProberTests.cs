@@ -40,6 +40,30 @@ public sealed class PathProberTests : IAsyncDisposable
         Assert.Contains("Exchange the addresses", one.Probe.Detail, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(null, null, 10)]
+    [InlineData(3, 60, 3)]
+    [InlineData(60, null, 60)]
+    [InlineData(null, 45, 45)]
+    [InlineData(null, 5, 10)]
+    public async Task A_probe_gets_the_time_that_the_operator_has_given_the_device(int? status, int? off, int seconds)
+    {
+        TimeSpan given = default;
+        Add("bmc-1", "n1").Probe = (request, _) =>
+        {
+            given = request.Deadline;
+            return Task.FromResult(Good());
+        };
+        _set.Apply([Device("bmc-1", "n1") with { Version = 2, StatusTimeout = Span(status), OffTimeout = Span(off) }]);
+        Know();
+
+        await _prober.ProbeAsync("bmc-1", "n1", CancellationToken.None);
+
+        Assert.Equal(Span(seconds), given);
+
+        static TimeSpan? Span(int? seconds) => seconds is { } known ? TimeSpan.FromSeconds(known) : null;
+    }
+
     [Fact]
     public async Task The_device_of_the_target_itself_is_recognised_in_any_spelling()
     {

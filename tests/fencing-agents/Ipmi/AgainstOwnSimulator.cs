@@ -165,6 +165,30 @@ public sealed class AgainstOwnSimulator : IAsyncDisposable
         Assert.Equal([0], bmc.Controls);
     }
 
+    [Exclusive]
+    [Fact]
+    public async Task A_refused_order_is_reported_as_refused()
+    {
+        var bmc = Start();
+        bmc.Faults.OrdersRefused = int.MaxValue;
+        await using var device = new IpmiDevice(bmc.Port);
+        var result = await device.RunAsync(FenceAction.Off, 1.5 * ShortDeadline.Length);
+        Assert.Equal((FenceFailure.Device, PowerState.On), (result.Failure, result.Power));
+        Assert.Contains("refused the order to power off: not supported in the present state (0xD5)", result.Detail, StringComparison.Ordinal);
+        Assert.DoesNotContain("accepted", result.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_refused_order_is_repeated_until_the_bmc_takes_it()
+    {
+        var bmc = Start();
+        bmc.Faults.OrdersRefused = 2;
+        await using var device = new IpmiDevice(bmc.Port);
+        var result = await device.RunAsync(FenceAction.Off);
+        Assert.Equal((true, FenceEvidence.ObservedOff), (result.Succeeded, result.Evidence));
+        Assert.Equal([0], bmc.Controls);
+    }
+
     [Fact]
     public async Task A_silent_bmc_is_unreachable()
     {

@@ -146,6 +146,20 @@ public sealed class SwitchingTests : RedfishTest
     }
 
     [Fact]
+    public async Task A_refusal_is_reported_although_the_service_then_falls_silent()
+    {
+        await StartAsync();
+        var device = Device();
+        await device.RunAsync(FenceAction.Status); // A slow first login would use up the time.
+        Faults.ConflictingOrders = int.MaxValue;
+        var off = device.RunAsync(FenceAction.Off, 2 * ShortDeadline.Length);
+        await Eventually.Holds(() => Faults.ConflictingOrders < int.MaxValue, "the first order to be refused");
+        Faults.BadAnswer = BadAnswer.Silence;
+        Faults.BadPath = "/redfish/v1/Systems/System.1";
+        Assert.Contains("ResourceInUse", (await off).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_order_whose_answer_is_lost_is_judged_by_the_power_state()
     {
         await StartAsync();

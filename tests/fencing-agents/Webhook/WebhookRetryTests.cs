@@ -34,6 +34,25 @@ public sealed class WebhookRetryTests
         Assert.InRange(Stopwatch.GetElapsedTime(arrivals.First(), arrivals.ElementAt(1)).TotalSeconds, 1, 20);
     }
 
+    [Theory]
+    [InlineData("on", FenceAction.On, "Yet it then reported")]
+    [InlineData("status", FenceAction.Off, "Before that it accepted the order")]
+    public async Task The_result_has_the_answers_to_the_order_and_to_the_status(string refused, FenceAction action, string words)
+    {
+        await using var hook = await HookService.StartAsync();
+        hook.Instead = (request, http) =>
+        {
+            bool isRefused = (string?)request["action"] == refused;
+            http.Response.StatusCode = isRefused ? 503 : 200;
+            return Task.FromResult(isRefused);
+        };
+
+        var result = await hook.RunAsync(action, Fencing.Tests.ShortDeadline.Seconds);
+
+        Assert.Contains("503", result.Detail, StringComparison.Ordinal);
+        Assert.Contains(words, result.Detail, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_wait_past_the_deadline_fails_at_once()
     {

@@ -120,6 +120,15 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         return command;
     }
 
+    /// <summary>The daemon may wait for a probe that is under way, and for a listing, and then probes one target after the other.</summary>
+    private static async Task AllowForDeviceAsync(ApiClient api, string name, CancellationToken cancellation)
+    {
+        (FenceDeviceDocument device, _) = await api.GetAsync(
+            $"{Path}/{Uri.EscapeDataString(name)}", ApiJson.Default.FenceDeviceDocument, cancellation).ConfigureAwait(false);
+        TimeSpan each = TimeSpan.FromMilliseconds(device.Device.StatusTimeoutMs ?? device.Device.OffTimeoutMs ?? 0);
+        api.Deadline = s_deviceDeadline + (each * Math.Min(device.UsedFor.Count + 2, 100));
+    }
+
     private Command Probe()
     {
         Argument<string> name = Name();
@@ -128,7 +137,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
-            api.Deadline = s_deviceDeadline;
+            await AllowForDeviceAsync(api, result.GetRequiredValue(name), cancellation).ConfigureAwait(false);
             string query = result.GetValue(target) is { } node ? $"?target={Uri.EscapeDataString(node)}" : "";
             (FenceProbeDocument probe, string text) = await api.PostAsync(
                 $"{Path}/{Uri.EscapeDataString(result.GetRequiredValue(name))}/probe{query}", ApiJson.Default.FenceProbeDocument, cancellation).ConfigureAwait(false);
@@ -145,7 +154,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
-            api.Deadline = s_deviceDeadline;
+            await AllowForDeviceAsync(api, result.GetRequiredValue(name), cancellation).ConfigureAwait(false);
             (FenceTargetListDocument list, string text) = await api.GetAsync(
                 $"{Path}/{Uri.EscapeDataString(result.GetRequiredValue(name))}/targets", ApiJson.Default.FenceTargetListDocument, cancellation).ConfigureAwait(false);
             common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), list));

@@ -41,7 +41,7 @@ internal sealed class DeviceOptions
     private readonly Option<string?> _delayMax = new("--delay-max") { Description = "Upper bound on the delay plus its random part.", HelpName = "TIME" };
     private readonly Option<string?> _off = new("--off-timeout") { Description = "Timeout for powering off, including all tries.", HelpName = "TIME" };
     private readonly Option<string?> _on = new("--on-timeout") { Description = "Timeout for powering on.", HelpName = "TIME" };
-    private readonly Option<string?> _status = new("--status-timeout") { Description = "Timeout for a probe; values above 10s have no effect.", HelpName = "TIME" };
+    private readonly Option<string?> _status = new("--status-timeout") { Description = "Timeout for a probe. Default: 10s, or the off timeout if that is longer.", HelpName = "TIME" };
     private readonly Option<int?> _tries = new("--tries") { Description = "Number of tries within an action's timeout. Does not apply to powering on.", HelpName = "COUNT" };
     private readonly Option<int?> _concurrency = new("--concurrency") { Description = "Maximum number of concurrent actions on the device.", HelpName = "COUNT" };
     private readonly Option<string?> _probe = new("--probe-every") { Description = "Interval at which a prober checks each of the device's paths.", HelpName = "TIME" };

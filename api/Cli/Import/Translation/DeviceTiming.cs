@@ -9,7 +9,6 @@ internal sealed class DeviceTiming
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan s_maxDelay = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan s_maxProbe = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
 
     private readonly StonithDevice _device;
@@ -28,7 +27,7 @@ internal sealed class DeviceTiming
         // A reboot is an off and an on here, so the off gets the longer of the two times.
         OffTimeout = new[] { Timeout("pcmk_off_timeout", MaxTimeout), Timeout("pcmk_reboot_timeout", MaxTimeout) }.Max();
         OnTimeout = Timeout("pcmk_on_timeout", MaxTimeout);
-        StatusTimeout = new[] { Timeout("pcmk_status_timeout", s_maxProbe), Timeout("pcmk_monitor_timeout", s_maxProbe) }.Max();
+        StatusTimeout = new[] { Timeout("pcmk_status_timeout", MaxTimeout), Timeout("pcmk_monitor_timeout", MaxTimeout) }.Max();
         Tries = new[] { Count("pcmk_off_retries", FenceDevice.MostTries), Count("pcmk_reboot_retries", FenceDevice.MostTries) }
             .Max();
         Concurrency = Count("pcmk_action_limit", FenceDevice.MostAtOnce);

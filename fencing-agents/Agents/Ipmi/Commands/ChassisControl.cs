@@ -13,14 +13,18 @@ internal static class ChassisControl
         ? new IpmiRequest("Chassis Control: power down", NetFunction.Chassis, 0x02, [0x00])
         : new IpmiRequest("Chassis Control: power up", NetFunction.Chassis, 0x02, [0x01]);
 
-    public static async Task RunAsync(
+    /// <returns>False if the BMC refuses in its present state: the power may be so already, or the self-test may be running.</returns>
+    public static async Task<bool> RunAsync(
         IpmiSession session, IpmiOptions options, PowerState wanted, CancellationToken cancellation)
     {
         var request = Request(wanted);
         var response = await session.SendAsync(request, cancellation).ConfigureAwait(false);
-        if (response.CompletionCode != CompletionCode.NotInThisState)
+        if (response.CompletionCode == CompletionCode.NotInThisState)
         {
-            CompletionCode.Require(request, response, options);
+            return false;
         }
+
+        CompletionCode.Require(request, response, options);
+        return true;
     }
 }
