@@ -7,7 +7,8 @@ namespace Cluster.Membership;
 public static class SelfFencingDeadline
 {
     /// <summary>Whether an agent waits for a watchdog. Stored devices have nothing but this name to show it.</summary>
-    public static bool AppliesTo(string? agent) => agent is "watchdog" or "poison-pill";
+    public static bool AppliesTo(string? agent) =>
+        BuiltInAgents.Find(agent)?.Means is FenceMeans.Watchdog or FenceMeans.PoisonPill;
 
     /// <summary>What is added to the attempt deadline or the off timeout; zero without a tolerance or a watchdog.</summary>
     public static TimeSpan ExtraFor(NodeRecord? target, MembershipTiming timing) =>

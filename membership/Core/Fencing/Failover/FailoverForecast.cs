@@ -61,7 +61,7 @@ public sealed class FailoverForecast(ClusterState state, ClusterSettings setting
     /// <summary>Whether the state shows that a device only cuts off. A plug-in may unfence and yet switch power.</summary>
     public static bool IsFabric(FenceDeviceConfig device) =>
         device.UnfencesAtJoin
-        && device.Agent.Split(':')[0] is "exec" or "webhook" or "kubernetes"
+        && BuiltInAgents.Find(device.Agent) is { MayCutOff: true }
         && !device.Parameters.Any(
             each => each.Name == "agentKind" && each.Value.Equals("power", StringComparison.OrdinalIgnoreCase));
 

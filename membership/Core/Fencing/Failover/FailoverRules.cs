@@ -24,11 +24,9 @@ public static class FailoverRules
     /// <summary>What a device does.</summary>
     /// <param name="agent">Its agent's name.</param>
     /// <param name="isFabric">Whether it is known to be a fabric device.</param>
-    public static FenceMeans MeansOf(string? agent, bool isFabric) => agent switch
+    public static FenceMeans MeansOf(string? agent, bool isFabric) => BuiltInAgents.Find(agent) switch
     {
-        "watchdog" => FenceMeans.Watchdog,
-        "poison-pill" => FenceMeans.PoisonPill,
-        "manual" => FenceMeans.Manual,
+        { Means: not FenceMeans.None and var means } => means,
         _ => isFabric ? FenceMeans.Fabric : FenceMeans.None,
     };
 

@@ -24,7 +24,7 @@ internal sealed class ProbedDevice(string name, FenceDeviceConfig? config)
 
     /// <summary>A device that takes several actions at once takes as many probes. A watchdog gets no request at all.</summary>
     private TimeSpan Gap =>
-        config?.Agent is "watchdog" or "manual" ? TimeSpan.FromMilliseconds(1)
+        BuiltInAgents.Find(config?.Agent) is { GetsNoRequests: true } ? TimeSpan.FromMilliseconds(1)
         : TimeSpan.FromSeconds(1) / Math.Max(config?.Concurrency ?? 1, 1);
 
     /// <summary>
