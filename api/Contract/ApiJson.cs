@@ -31,6 +31,7 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(FenceDrillRequest))]
 [JsonSerializable(typeof(FenceDrillDocument))]
 [JsonSerializable(typeof(FenceOverrideRequest))]
+[JsonSerializable(typeof(FenceCancelRequest))]
 [JsonSerializable(typeof(UnfenceRequest))]
 [JsonSerializable(typeof(GroupList))]
 [JsonSerializable(typeof(GroupMemberList))]

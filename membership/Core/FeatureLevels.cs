@@ -179,6 +179,7 @@ public static class FeatureLevels
         Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure
             or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
             or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => Fencing,
+        Command.KindOneofCase.FenceCancel => Rules,
         Command.KindOneofCase.NodeStable => Tolerance,
         Command.KindOneofCase.WorkloadDeclare or Command.KindOneofCase.ReleaseReport => Tolerance,
         Command.KindOneofCase.CertificateRevoke => Revocations,

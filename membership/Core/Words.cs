@@ -38,6 +38,7 @@ public static class Words
         HoldCause.Busy => "busy",
         HoldCause.NoDevice => "no-device",
         HoldCause.Reboots => "reboots",
+        HoldCause.NoSuccessor => "no-successor",
         _ => "",
     };
 

@@ -64,6 +64,8 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
             cancellation).ConfigureAwait(false);
         await console.Out.WriteLineAsync(result.GetValue(common.Json)
             ? text
+            : seen.State == NodeState.Fenced && node.ConfirmedBy == seen.ConfirmedBy && node.ChangedAt == seen.ChangedAt
+            ? $"{node.Name} is already fenced (evidence: {Output.Words.Of(node.Evidence)}); nothing was changed."
             : $"Recorded: {node.Name} is stopped, confirmed by {node.ConfirmedBy ?? body.Who}. Recovery continues.").ConfigureAwait(false);
         return ExitCode.Ok;
     }

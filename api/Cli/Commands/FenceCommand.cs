@@ -30,8 +30,13 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<ulong?> _tolerate = new("--tolerate-since")
     {
-        Description = "Skip if this incarnation was already fenced at or after log index INDEX.",
+        Description = "Count an earlier fence of this incarnation only if it ended at or after log index INDEX.",
         HelpName = "INDEX",
+    };
+
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "Take a running node out of the cluster even if no fence device is ready for it.",
     };
 
     private readonly Option<string?> _who = CommonOptions.WhoOption();
@@ -63,12 +68,14 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             _kind,
             _key,
             _tolerate,
+            _force,
             _who,
             _yes,
             dryRun,
             _wait,
             _timeout,
             new FenceOverrideCommand(common, console).Build(_who, _yes, dryRun),
+            new FenceCancelCommand(common, console).Build(_who, _yes, dryRun, _timeout),
             new FenceHistoryCommand(common, console).Build(),
         };
         command.SetAction(RunAsync);
@@ -78,7 +85,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         string node = result.GetRequiredValue(_node);
-        bool isDrill = _drill.IsAsked(result, _plan, _kind, _tolerate, _timeout);
+        bool isDrill = _drill.IsAsked(result, _plan, _kind, _tolerate, _force, _timeout);
         using ApiClient api = common.Connect(result, console);
         if (result.GetValue(_plan))
         {
@@ -113,6 +120,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             Who = CommonOptions.WhoIfNamed(result, _who, console),
             Kind = result.GetValue(_kind) == "off" ? FenceKind.Off : FenceKind.Reboot,
             TolerateSince = result.GetValue(_tolerate),
+            Force = result.GetValue(_force) ? true : null,
             Incarnation = seen.Incarnation,
         };
         (FenceOperationDocument operation, string text) = await api.PostAsync(
@@ -123,7 +131,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             key,
             cancellation).ConfigureAwait(false);
         bool json = result.GetValue(common.Json);
-        if (!result.GetValue(_wait))
+        if (!result.GetValue(_wait) && operation.Phase != FenceOperationPhase.Closed)
         {
             await console.Out.WriteLineAsync(json
                 ? text
@@ -131,11 +139,18 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             return ExitCode.Ok;
         }
 
-        (operation, text) = await new OperationWait(api, console.Error)
+        (operation, text) = await new OperationWait(api, console.Error) { IsEnoughAtTimeout = IsFenced }
             .EndAsync(operation, text, _timeout.Read(result), cancellation).ConfigureAwait(false);
-        await console.Out.WriteLineAsync(json ? text : $"{operation.Node}: {operation.Result} (evidence: {Words.Of(operation.Evidence)})").ConfigureAwait(false);
-        return operation.Result is "fenced" or "powered-on" or "on-failed" or "confirmed" ? ExitCode.Ok : ExitCode.Refused;
+        await console.Out.WriteLineAsync(json ? text : $"{operation.Node}: {operation.Result ?? "fenced, and not powered on yet"} (evidence: {Words.Of(operation.Evidence)})").ConfigureAwait(false);
+
+        // While a reboot is asked for, a node can join only from a new boot, as after its watchdog has reset it.
+        bool hasRebooted = operation is { Result: "superseded", Kind: FenceKind.Reboot }
+            && (await api.GetAsync(path, ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false)).Item1.Incarnation > operation.Incarnation;
+        return IsFenced(operation) || hasRebooted ? ExitCode.Ok : ExitCode.Refused;
     }
+
+    private static bool IsFenced(FenceOperationDocument operation) =>
+        operation is { Phase: FenceOperationPhase.SwitchingOn } or { Result: "fenced" or "powered-on" or "on-failed" or "confirmed" };
 
     private async Task<int> PlanAsync(ApiClient api, string node, ParseResult result, CancellationToken cancellation)
     {

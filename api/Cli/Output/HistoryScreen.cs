@@ -79,6 +79,11 @@ internal static class HistoryScreen
     private static string Outcome(FenceOperationDocument operation)
     {
         string released = operation.OverriddenBy is { } who ? $"; hold overridden by {who}: {operation.OverrideReason}" : "";
+        if (operation.CancelledBy is { } canceller)
+        {
+            released += $"; cancelled by {canceller}{(operation.CancelReason is { } why ? $": {why}" : "")}";
+        }
+
         return operation.Held is { } held ? $"held back ({Words.Of(held)}): {held.Detail}{released}"
             : operation.ClosedAt is { } end ? string.Create(CultureInfo.InvariantCulture, $"{operation.Result} after {(end - operation.OpenedAt).TotalSeconds:0.0} s{released}")
             : $"{operation.Result ?? Words.Of(operation.Phase)}{released}";

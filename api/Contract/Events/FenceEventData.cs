@@ -46,7 +46,7 @@ public sealed record FenceAttemptEndedData(
 /// <summary>A fence operation was closed.</summary>
 /// <param name="Operation">Its id.</param>
 /// <param name="Node">The target.</param>
-/// <param name="Outcome"><c>fenced</c>, <c>powered-on</c>, <c>on-failed</c>, <c>confirmed</c>, <c>superseded</c> or <c>unfenced</c>.</param>
+/// <param name="Outcome"><c>fenced</c>, <c>powered-on</c>, <c>on-failed</c>, <c>confirmed</c>, <c>superseded</c>, <c>unfenced</c> or <c>cancelled</c>.</param>
 public sealed record FenceClosedData(ulong Operation, string Node, string Outcome) : EventData;
 
 /// <summary>A fence operation is held and does not proceed automatically.</summary>

@@ -15,7 +15,7 @@ public sealed record FenceHoldDocument(FenceHoldCause Cause, string Detail)
 
     /// <summary>
     /// The hold on a running node, if the cause has no value for it: <c>repeat</c>, <c>maintenance</c>, <c>busy</c>,
-    /// <c>no-device</c> or <c>reboots</c>. More may be added. The cause is then <c>attempts</c>.
+    /// <c>no-device</c>, <c>no-successor</c> or <c>reboots</c>. More may be added. The cause is then <c>attempts</c>.
     /// </summary>
     public string? Kind { get; init; }
 }

@@ -28,7 +28,8 @@ public sealed record FenceOperationDocument
     public required FenceOperationPhase Phase { get; init; }
 
     /// <summary>
-    /// How it ended: <c>fenced</c>, <c>powered-on</c>, <c>on-failed</c>, <c>confirmed</c>, <c>superseded</c> or <c>unfenced</c>; absent while it is open.
+    /// How it ended: <c>fenced</c>, <c>powered-on</c>, <c>on-failed</c>, <c>confirmed</c>, <c>superseded</c>, <c>unfenced</c> or
+    /// <c>cancelled</c>; absent while it is open.
     /// </summary>
     public string? Result { get; init; }
 
@@ -40,6 +41,12 @@ public sealed record FenceOperationDocument
 
     /// <summary>The reason for the override; absent without one.</summary>
     public string? OverrideReason { get; init; }
+
+    /// <summary>Who cancelled it. Absent without a cancellation, and again if the target was fenced all the same.</summary>
+    public string? CancelledBy { get; init; }
+
+    /// <summary>The reason for the cancellation; absent without one.</summary>
+    public string? CancelReason { get; init; }
 
     /// <summary>The strongest evidence gathered.</summary>
     public required Evidence Evidence { get; init; }

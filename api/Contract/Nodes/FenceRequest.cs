@@ -20,7 +20,10 @@ public sealed record FenceRequest
 
     /// <summary>
     /// A log index, such as the first part of an event's position. If this incarnation was already fenced at or after it, that
-    /// operation is returned and nothing is repeated. By default no earlier fencing is accepted.
+    /// operation is returned and nothing is repeated. By default any fence of this incarnation counts, from feature level 14 on.
     /// </summary>
     public ulong? TolerateSince { get; init; }
+
+    /// <summary>Take a running node out of the cluster even if no fence device is ready for it. Default: false.</summary>
+    public bool? Force { get; init; }
 }

@@ -84,7 +84,8 @@ public static class BmcProgram
 
         // An order takes effect even if its sender has died and asks no more.
         var pause = bmc.Faults.OffTakes > TimeSpan.Zero ? 50 : Timeout.Infinite;
-        while (await Task.WhenAny(bmc.Completion, Task.Delay(pause, stop.Token)) != bmc.Completion && !stop.IsCancellationRequested)
+        while (await Task.WhenAny(bmc.Completion, Task.Delay(pause, stop.Token)) != bmc.Completion
+            && !stop.IsCancellationRequested)
         {
             bmc.Advance();
         }

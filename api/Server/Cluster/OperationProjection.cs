@@ -36,6 +36,8 @@ internal static class OperationProjection
             },
             OverriddenBy = DocumentMap.Optional(operation.OverriddenBy),
             OverrideReason = DocumentMap.Optional(operation.OverrideReason),
+            CancelledBy = DocumentMap.Optional(operation.CancelledBy),
+            CancelReason = DocumentMap.Optional(operation.CancelReason),
             Evidence = DocumentMap.Of(operation.Evidence),
             OpenedAt = DocumentMap.Time(operation.OpenedAtUnixMs),
             ClosedAt = DocumentMap.OptionalTime(operation.ClosedAtUnixMs),

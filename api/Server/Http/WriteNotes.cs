@@ -14,6 +14,7 @@ internal static class WriteNotes
             or Kind.DeviceConfigure or Kind.DeviceRemove or Kind.TopologyConfigure or Kind.FenceConfirm
             or Kind.FenceOverride or Kind.ServiceWrite or Kind.ServiceReport => null,
         Kind.FenceOpen => Action("fence-request", what, command.FenceOpen.Requester, node),
+        Kind.FenceCancel => Action("fence-cancel", what, command.FenceCancel.Who, node),
         Kind.TokenIssue => Token(command.TokenIssue.Id, "issue", what, command.TokenIssue.Who),
         Kind.TokenRevoke => Token(command.TokenRevoke.Id, "revoke", what, command.TokenRevoke.Who),
         var kind => Action(JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString()), what, who, node),

@@ -13,7 +13,10 @@ namespace Cluster.Api.Server.Metrics;
 internal sealed class ClusterMetrics
 {
     private static readonly string[] s_causes =
-        ["window", "quorum", "attempts", "two-node", "kubelet", "repeat", "maintenance", "busy", "no-device", "reboots"];
+    [
+        "window", "quorum", "attempts", "two-node", "kubelet", "repeat", "maintenance", "busy", "no-device", "reboots",
+        "no-successor",
+    ];
 
     private static readonly KeyValuePair<NodeState, string>[] s_states =
     [
@@ -70,7 +73,7 @@ internal sealed class ClusterMetrics
                 new KeyValuePair<string, object?>("cause", cause)))),
             null,
             "Fence operations that are held back, by cause: window, quorum, attempts, two-node, kubelet, "
-                + "repeat, maintenance, busy, no-device, reboots");
+                + "repeat, maintenance, busy, no-device, reboots, no-successor");
         meter.CreateObservableGauge("cluster.fence.open.failures", () => Of(FailedAttempts), null, "Failed attempts of a node's open fence operation; absent if it has none");
         meter.CreateObservableGauge("cluster.node.state", () => Of(States), null, "1 for the state of a node's latest incarnation: absent, up, down, fenced, left; 0 otherwise");
         meter.CreateObservableGauge("cluster.build.info", () => Of(Build), null, "Always 1: the answering node, its version, and the highest feature level that it understands");

@@ -23,6 +23,10 @@ internal static class OlderCallers
         ? level > FeatureLevels.EarnedEvidence
         : level > FeatureLevels.Tolerance && IsOfLevel12(headers);
 
+    /// <summary>Whether the caller is a clusterctl that has no option to insist on a fence, and so always does.</summary>
+    public static bool InsistsOnFence(IHeaderDictionary headers) => IsNameless(headers) || IsOfLevel12(headers)
+        || headers.UserAgent.ToString().StartsWith("clusterctl/0.9.", StringComparison.Ordinal);
+
     private static SettingsDocument Without(SettingsDocument document, string[] keys) => document with
     {
         Values = SettingsKeys.Without(document.Values, keys, out _),

@@ -18,7 +18,7 @@ public static class AbandonedServices
             && ServicePlacement.ReportOf(service, holder)?.Condition
                 is { Phase: ServicePhase.Starting or ServicePhase.Stopping, Retrying: not true, Unmanaged: not true }
             && ServicePlacement.CopyBeside(service, holder) is null
-            && ServicePlacement.Candidates(list, service).Count > 0;
+            && FenceBenefit.Helps(list, service);
         return isWorthFence ? TimeSpan.FromMilliseconds(wish.Spec.Resources!.Sum(LongestMs)) : null;
     }
 

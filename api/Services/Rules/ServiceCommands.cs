@@ -89,7 +89,8 @@ public static class ServiceCommands
     public static Command Remove(ServiceDocument service, string who) =>
         new() { ServiceWrite = new() { Name = service.Name, BasedOn = service.Version, Who = who } };
 
-    public static Command Report(string name, uint node, ServiceReportRequest report) => new()
+    /// <summary>With the list, a request for a fence tells the gate whether it would help.</summary>
+    public static Command Report(string name, uint node, ServiceReportRequest report, ServiceList? list = null) => new()
     {
         ServiceReport = new()
         {
@@ -103,6 +104,8 @@ public static class ServiceCommands
             IsUnblocked = report.Condition.Phase != ServicePhase.Blocked,
             Value = JsonSerializer.Serialize(report.Condition, ApiJson.Default.ServiceCondition),
             FenceReason = report.Fence ? $"service {name} can't be stopped: {report.Condition.Problem}" : "",
+            HasNoSuccessor = report.Fence
+                && list?.Services.FirstOrDefault(each => each.Name == name) is { } service && !FenceBenefit.Helps(list, service),
         },
     };
 

@@ -55,7 +55,8 @@ internal sealed class OffAction(AgentRun run)
 
             if (timeIsUp)
             {
-                var unread = seen with { Detail = $"{seen.Detail} Before that it accepted the order to switch {run.Target} off." };
+                var unread =
+                    seen with { Detail = $"{seen.Detail} Before that it accepted the order to switch {run.Target} off." };
                 return (lastRead == PowerState.Unknown ? unread : StillOn()) with { IsOffUnfinished = _inDoubt };
             }
 

@@ -156,7 +156,8 @@ internal sealed class Detector(
         FenceOperation? wanted = state.OpenOperation(node.Id, node.Incarnation);
         if (wanted is not null)
         {
-            if (now > leaseOver)
+            // A verdict that followed the end of a cancelled operation in the log would open another one.
+            if (now > leaseOver && !wanted.IsCancelled)
             {
                 Declare(node, contact, $"to be fenced: {wanted.Reason}", leaseOver, now);
             }

@@ -142,7 +142,11 @@ internal sealed class FenceSupervisor(
         }
 
         IReadOnlyList<FenceLevel> levels = planner.LevelsFor(operation);
-        if (lost && (levels.Count == 0 || operation.Hold != HoldCause.None || (letsIn && state.IsOvertaken(operation))))
+        if (operation.IsCancelled)
+        {
+            EndLost(operation, care, now);
+        }
+        else if (lost && (levels.Count == 0 || operation.Hold != HoldCause.None || (letsIn && state.IsOvertaken(operation))))
         {
             EndLost(operation, care, now);
         }

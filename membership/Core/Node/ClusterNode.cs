@@ -180,6 +180,7 @@ public sealed partial class ClusterNode
             new Unfencer(State, _dutyLog, _grantor, planner),
             new StabilityWatch(State, _dutyLog, _grantor),
             new DeferralWatch(State, _dutyLog, _grantor),
+            new CancelWatch(_settings, State, _dutyLog, _grantor, planner),
             new HungDiskWatch(State, penalties, _grantor),
             new AbandonedServiceWatch(options, State, penalties, _grantor),
             new MaintenanceSteward(State, _members, _dutyLog),

@@ -134,6 +134,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.FenceOverride =>
             _runningFences.Override(command.FenceOverride) ?? _holds.Override(command.FenceOverride),
         Command.KindOneofCase.FenceHold => _runningFences.Withdraw(command.FenceHold) ?? _holds.Hold(command.FenceHold),
+        Command.KindOneofCase.FenceCancel => Cancellations.Cancel(command.FenceCancel),
         Command.KindOneofCase.FenceWindowPassed => _holds.PassWindow(command.FenceWindowPassed),
         Command.KindOneofCase.NodeStable => _loops.MarkStable(command.NodeStable),
         Command.KindOneofCase.DeviceReport => _devices.Trust.Report(command.DeviceReport),

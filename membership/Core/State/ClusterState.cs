@@ -94,18 +94,21 @@ public sealed partial class ClusterState
         _cutRules = new CutRules(_context, _nodes, _ledger, _groups, _generations, _cuts);
         NodeLifecycle lifecycle = new(_context, _nodes, _ledger, _generations);
         _unfencing = new UnfencingRules(_context, _nodes, _ledger, _keys, _devices.Trust, _devices.Topology);
-        Gate = new FenceGate(_context, _settings, _voters, _ledger, _holds, _devices, _quorum);
+        Gate = new FenceGate(_context, _settings, _nodes, _voters, _ledger, _holds, _devices, _quorum);
         _runningFences = new RunningFences(_context, _nodes, _ledger, _holds, _groups, Gate);
         _releases = new ReleaseRules(_context, _nodes, _ledger);
+        FinishedFences finished = new(_context, _ledger, _groups, _devices.Topology);
         _fenceRequests = new(
-            _context, _nodes, _voters, _ledger, _keys, _holds, Gate, _runningFences, _groups, lifecycle, _releases, _unfencing);
+            _context, _nodes, _voters, _ledger, _keys, _holds, Gate, _runningFences, finished, _groups, lifecycle, _releases,
+            _unfencing);
+        Cancellations = new FenceCancellations(_context, _nodes, _ledger, _groups, _generations);
         _attempts = new(_context, _nodes, _ledger, _holds, Gate, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
         _signs = new StopSigns(_context, _nodes, _devices.Topology);
         _succession = new NodeSuccession(_context, _nodes, _ledger, _loops, _groups, kernel, lifecycle);
         FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession, _releases);
         _nodeJoins = new NodeJoins(
-            _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);
+            _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof, Cancellations);
         Shutdown = new ShutdownRules(_context, _nodes, _voters, _ledger, _groups);
         _nodeDepartures = new NodeDepartures(
             _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests, Gate, Shutdown);
@@ -122,6 +125,8 @@ public sealed partial class ClusterState
     internal ShutdownRules Shutdown { get; }
 
     internal FenceGate Gate { get; }
+
+    internal FenceCancellations Cancellations { get; }
 
     /// <summary>The engine, the same on every node: commands that need what it lacks are refused.</summary>
     internal EngineTraits Engine { get => _context.Engine; init => _context.Engine = value; }

@@ -28,7 +28,8 @@ public sealed class FenceGateTests
     [InlineData("x x - x x x x x", HoldCause.TwoNode)]
     [InlineData("- - - - - - x x", HoldCause.Busy)]
     [InlineData("- - - - - - x x", HoldCause.Reboots)]
-    [InlineData("- - - - - - x -", HoldCause.NoDevice)]
+    [InlineData("- x - x x x x x", HoldCause.NoDevice)]
+    [InlineData("- - - x x x x x", HoldCause.NoSuccessor)]
     public void A_new_fence_is_held_by(string expected, HoldCause hold)
     {
         Arrange(hold);
@@ -79,6 +80,83 @@ public sealed class FenceGateTests
         Assert.Equal(expected.Split(' ').Select(mark => mark == "x" ? hold : HoldCause.None), found);
     }
 
+    [Theory]
+    [InlineData("broken", true)]
+    [InlineData("broken in files", true)]
+    [InlineData("none", true)]
+    [InlineData("sound from one", false)]
+    [InlineData("sound in a file", false)]
+    [InlineData("not probed", false)]
+    public void An_operator_is_told_before_a_fence_that_is_known_to_fail(string device, bool isRefused)
+    {
+        if (device is "broken" or "sound from one" or "not probed")
+        {
+            _driver.Put(StateDriver.Device("bmc-3", "n3"));
+        }
+
+        for (uint reporter = 1; reporter <= 2 && device is not ("none" or "not probed"); reporter++)
+        {
+            bool isSound = reporter == 2 && device.StartsWith("sound", StringComparison.Ordinal);
+            PathState path = new()
+            {
+                Device = "bmc-3",
+                DeviceVersion = _driver.State.Topology.FindDevice("bmc-3")?.Version ?? 1,
+                IsOfFile = device.Contains("file", StringComparison.Ordinal),
+                Target = "n3",
+                Verdict = isSound ? PathVerdict.PathSound : PathVerdict.PathBroken,
+            };
+            PathReport report = new() { Node = reporter, Incarnation = _driver.Life(reporter), Paths = { path } };
+            Assert.True(_driver.Apply(new Command { PathReport = report }).Accepted);
+        }
+
+        CommandOutcome outcome = AskCarefully(hasNoDevice: device == "none");
+
+        Assert.Equal((isRefused, isRefused), (!outcome.Accepted, _driver.State.OpenOperations.Count == 0));
+        Assert.Equal(isRefused, outcome.Detail.Contains("--force", StringComparison.Ordinal));
+        Assert.True(_driver.Fence(3).Accepted);
+    }
+
+    [Fact]
+    public void A_silent_node_has_nothing_to_lose_by_a_fence_that_fails()
+    {
+        Arrange(HoldCause.Busy);
+
+        Assert.True(AskCarefully(hasNoDevice: true).Accepted);
+    }
+
+    [Fact]
+    public void A_lock_space_that_accepts_an_expired_lease_needs_no_device()
+    {
+        Arrange(HoldCause.NoDevice);
+        _driver.JoinGroup(3, 34, Evidence.LeaseExpired, "cache");
+
+        GateVerdict verdict = _driver.State.Gate.Judge(FenceCause.LateMember, _driver.Node(3), _driver.State.FindGroup("cache"));
+
+        Assert.Equal(HoldCause.None, verdict.Hold);
+    }
+
+    [Fact]
+    public void A_draining_node_that_waits_in_the_lock_space_is_helped()
+    {
+        _driver.JoinGroup(2, 22);
+        Arrange(HoldCause.NoSuccessor);
+
+        Assert.Equal(HoldCause.None, _driver.State.Gate.Judge(FenceCause.LateMember, _driver.Node(3), Group).Hold);
+    }
+
+    private CommandOutcome AskCarefully(bool hasNoDevice) => _driver.Apply(new Command
+    {
+        FenceOpen = new()
+        {
+            Node = 3,
+            Kind = FenceKind.Off,
+            Reason = "a test",
+            Requester = "ann",
+            OnlyIfItCanWork = true,
+            HasNoDevice = hasNoDevice,
+        },
+    });
+
     private void Arrange(HoldCause hold)
     {
         switch (hold)
@@ -107,6 +185,10 @@ public sealed class FenceGateTests
                 break;
             case HoldCause.Reboots:
                 _driver.Node(3).FencesInARow = _driver.State.Settings.Values.Fencing.RebootsMax;
+                break;
+            case HoldCause.NoSuccessor:
+                _driver.Configure(new NodeConfigure { Node = 1, Draining = true });
+                _driver.Configure(new NodeConfigure { Node = 2, Draining = true });
                 break;
             case HoldCause.NoDevice:
                 _driver.Put(StateDriver.Device("bmc-2", "n2"));

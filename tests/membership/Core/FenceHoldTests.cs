@@ -42,7 +42,7 @@ public class FenceHoldTests
     {
         _driver.Down(3);
         ulong id = Operation.Id.Value;
-        Assert.Equal(OutcomeCode.WrongState, _driver.Override(id).Code);
+        Assert.Equal((true, ""), (_driver.Override(id).Accepted, Operation.OverriddenBy));
         _driver.Hold(id, HoldCause.Window);
 
         Assert.Equal(OutcomeCode.Malformed, _driver.Override(id, reason: "").Code);

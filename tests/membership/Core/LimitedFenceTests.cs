@@ -6,7 +6,7 @@ public sealed class LimitedFenceTests
 {
     private readonly ReplicatedFencing _fencing = new();
 
-    public LimitedFenceTests() => _fencing.Put(StateDriver.Device("bmc-3", "n3"));
+    public LimitedFenceTests() => _fencing.Put(StateDriver.Device("pdu", "n2", "n3"));
 
     [Theory]
     [InlineData(1, 3, 2, "fencing.windowMax")]

@@ -66,7 +66,8 @@ public sealed class ServiceClaimTests
         Assert.Equal(NodeLifeState.Fenced, _driver.Node(1).State);
 
         Assert.Equal(isEnough, Report(2, holds: true).Accepted);
-        Assert.Equal(!isEnough, _driver.Confirm(1).Accepted);
+        Assert.True(_driver.Confirm(1).Accepted);
+        Assert.Equal(isEnough ? "" : "ann", _driver.Node(1).ConfirmedBy);
         Assert.True(Report(2, holds: true).Accepted);
     }
 
@@ -197,6 +198,39 @@ public sealed class ServiceClaimTests
         Assert.False(ServiceNames.IsOwnGroup("cluster-services"));
         Assert.True(_driver.JoinGroup(2, 22, group: ServiceNames.SupervisorGroup).Accepted);
         Assert.False(_driver.State.FindGroup(ServiceNames.SupervisorGroup)!.IsService);
+    }
+
+    [Fact]
+    public void A_failed_stop_costs_no_machine_until_another_node_could_take_over()
+    {
+        Command report = ReportOf(1, holds: true);
+        (report.ServiceReport.FenceReason, report.ServiceReport.HasNoSuccessor) = ("service web can't be stopped", true);
+        Assert.True(_driver.Apply(report).Accepted);
+
+        Assert.Empty(_driver.State.OpenOperations);
+        Assert.Equal(HoldCause.NoSuccessor, Assert.Single(_driver.State.DeferredOperations).Hold);
+
+        FailStop(1);
+        Assert.Equal("n1", Assert.Single(_driver.State.OpenOperations).NodeName);
+    }
+
+    [Theory]
+    [InlineData("b1", true)]
+    [InlineData("b2", false)]
+    public void After_a_cancelled_fence_the_same_boot_joins_and_keeps_the_service(string boot, bool keeps)
+    {
+        ulong operation = _driver.Fence(1).Id;
+        _driver.Down(1);
+        _driver.Cancel(operation);
+        Assert.True(_driver.Settle(operation).Accepted);
+        Assert.Equal(OutcomeCode.Conflict, Report(2, holds: true).Code);
+
+        Assert.True(_driver.Join(1, nonce: 11, boot).Accepted);
+
+        Assert.Equal(_driver.State.Save(), _driver.Copy().Save());
+        Assert.Equal(keeps, !Report(2, holds: true).Accepted);
+        Assert.True(Report(1, holds: false).Accepted);
+        Assert.True(Report(2, holds: true).Accepted);
     }
 
     private CommandOutcome Write(string value, bool onlyIfFree = false) => _driver.Apply(new Command

@@ -85,6 +85,13 @@ internal sealed partial class StateDriver
     public CommandOutcome Override(ulong operation, string who = "ann", string reason = "go on") =>
         Apply(new Command { FenceOverride = new FenceOverride { Operation = operation, Who = who, Reason = reason } });
 
+    public CommandOutcome Cancel(ulong operation) =>
+        Apply(new Command { FenceCancel = new() { Operation = operation, Who = "ann", Reason = "wrong node" } });
+
+    /// <summary>The leader's step that closes a cancelled operation.</summary>
+    public CommandOutcome Settle(ulong operation, uint attempts = 0) =>
+        Apply(new Command { FenceCancel = new() { Operation = operation, IsSettled = true, Attempts = attempts } });
+
     public CommandOutcome Set(FencingSettings fencing) => Apply(new Command
     {
         SettingsChange = new SettingsChange { BasedOn = State.Settings.Version, Who = "ann", Settings = new Settings { Timing = new TimingSettings(), Fencing = fencing } },

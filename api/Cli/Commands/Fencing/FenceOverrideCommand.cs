@@ -35,6 +35,7 @@ internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole cons
                 cancellation).ConfigureAwait(false);
             await console.Out.WriteLineAsync(result.GetValue(common.Json)
                 ? text
+                : held.Held is null ? string.Create(CultureInfo.InvariantCulture, $"Fence operation {after.Id} on {after.Node} is not held; nothing was changed.")
                 : string.Create(CultureInfo.InvariantCulture, $"Fence operation {after.Id} on {after.Node} proceeds; its hold was overridden by {by}.")).ConfigureAwait(false);
             return ExitCode.Ok;
         });

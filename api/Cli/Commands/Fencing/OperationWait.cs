@@ -13,6 +13,12 @@ internal sealed class OperationWait(ApiClient api, TextWriter progress)
 
     private readonly HashSet<string> _told = new(StringComparer.Ordinal);
 
+    /// <summary>Whether the wait may end although the operation is still open.</summary>
+    public Func<FenceOperationDocument, bool> IsEnough { get; init; } = _ => false;
+
+    /// <summary>Whether the goal is reached if the operation is still open when the time is over.</summary>
+    public Func<FenceOperationDocument, bool> IsEnoughAtTimeout { get; init; } = _ => false;
+
     /// <summary>Returns the operation when it is over, and its text as it came.</summary>
     /// <exception cref="CliException">It is not over in time, or the daemon has not answered since some moment.</exception>
     public async Task<(FenceOperationDocument Operation, string Text)> EndAsync(FenceOperationDocument operation, string text, TimeSpan timeout, CancellationToken cancellation)
@@ -23,7 +29,7 @@ internal sealed class OperationWait(ApiClient api, TextWriter progress)
         bool isReached = true;
         try
         {
-            while (operation.Phase != FenceOperationPhase.Closed)
+            while (operation.Phase != FenceOperationPhase.Closed && !IsEnough(operation))
             {
                 await TellAsync($"{name} is open.").ConfigureAwait(false);
                 await Task.Delay(s_poll, limit.Token).ConfigureAwait(false);
@@ -45,6 +51,10 @@ internal sealed class OperationWait(ApiClient api, TextWriter progress)
                 }
             }
 
+            return (operation, text);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested && IsEnoughAtTimeout(operation))
+        {
             return (operation, text);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

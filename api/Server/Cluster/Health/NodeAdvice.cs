@@ -173,12 +173,24 @@ internal static class NodeAdvice
                     + $"fence it ({Fence(node)}), or, {Confirm(node)}");
         }
 
+        if (operation is { CancelledBy: { } who })
+        {
+            return Item(
+                "is down, and its fence is being cancelled",
+                $"{who} has cancelled operation {operation.Id}, and a device may still carry out an earlier order",
+                $"wait: {name} can join when that time is over").InProgress();
+        }
+
+        // The cluster's own operation keeps no running node out.
+        string cancel = operation is null or { Requester: Membership.FenceOperation.ByCluster }
+            ? ""
+            : $". If {name} is healthy, take it back: clusterctl fence cancel {operation.Id}";
         if (node.FenceLevels.Count == 0)
         {
             return Item(
                 "is down and has no fence device",
                 "its locks stay blocked until an operator confirms that it is off",
-                $"{Confirm(node)}. Add a fence device for {name}, so that the next failure needs no operator");
+                $"{Confirm(node)}. Add a fence device for {name}, so that the next failure needs no operator{cancel}");
         }
 
         return LastFailed(operation) is { } failed
@@ -187,7 +199,7 @@ internal static class NodeAdvice
                 name,
                 $"{name} is down and could not be fenced",
                 FenceFailureText.Of(failed),
-                $"{FenceFailureText.Remedy(name, failed)} (fencing is retried), or, {Confirm(node)}")
+                $"{FenceFailureText.Remedy(name, failed)} (fencing is retried), or, {Confirm(node)}{cancel}")
             : operation is null ? Item("is down and not proven stopped", null, "wait: this takes seconds")
             : Item("is down and is being fenced", null, "wait: this takes seconds").InProgress();
 
@@ -263,6 +275,8 @@ internal static class NodeAdvice
             {
                 { Cause: FenceHoldCause.Quorum or FenceHoldCause.TwoNode } => "bring another voter up, and fencing continues",
                 { Kind: "no-device" } => $"give {node.Name} a working fence device that stops its machine",
+                { Kind: "no-successor" } => "let another node take over, for example by ending its drain, and fencing continues; "
+                    + $"or have the machine powered off: clusterctl fence override {operation.Id} --reason TEXT",
                 _ => $"have the machine powered off: clusterctl fence override {operation.Id} --reason TEXT",
             });
 

@@ -16,6 +16,7 @@ internal static class RequiredInputs
         [typeof(ConfirmFencedRequest)] = ["who", "node"],
         [typeof(FenceDeviceRequest)] = ["who", "device"],
         [typeof(FenceDeviceSpec)] = ["agent", "targets"],
+        [typeof(FenceCancelRequest)] = ["who"],
         [typeof(FenceOverrideRequest)] = ["who", "reason"],
         [typeof(FenceRequest)] = ["reason"],
         [typeof(FenceTopologyEntry)] = ["targets", "level", "devices"],

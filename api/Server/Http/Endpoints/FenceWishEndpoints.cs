@@ -8,7 +8,7 @@ using FenceKind = Cluster.Membership.Protocol.FenceKind;
 
 namespace Cluster.Api.Server.Http.Endpoints;
 
-/// <summary>What a fence operation would do, letting one go on, and letting a node in again.</summary>
+/// <summary>What a fence operation would do, letting one go on, cancelling one, and letting a node in again.</summary>
 internal static class FenceWishEndpoints
 {
     private const int LongestReason = 512;
@@ -36,6 +36,14 @@ internal static class FenceWishEndpoints
             .WithDescription("For an operation that the rate limit's window holds, or that has used up its attempts. Applies once, not to later holds. An operation that waits for a majority can't be overridden.")
             .Accepts<FenceOverrideRequest>("application/json")
             .Submits(ProblemKinds.UnknownOperation, ProblemKinds.WouldLoseQuorum);
+        routes.MapPost("/v1/fencing/operations/{id}/cancel", CancelAsync)
+            .WithName("cancelFence").WithTags("fencing")
+            .Takes(ApiRole.Operator)
+            .WithSummary("Cancel a fence operation that has not stopped its target")
+            .WithDescription("No further attempt begins. The operation closes as `cancelled` once no order can still take effect; "
+                + "if one does, it goes on as a fence. Nothing that the node held is released by this. Needs feature level 14.")
+            .Accepts<FenceCancelRequest>("application/json")
+            .Submits(ProblemKinds.UnknownOperation);
     }
 
     private static async Task<Ok<FencePlanDocument>> PlanAsync(
@@ -79,11 +87,8 @@ internal static class FenceWishEndpoints
     private static async Task<Ok<FenceOperationDocument>> OverrideAsync(
         [Description("The operation's id.")] string id, HttpRequest request, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
     {
-        if (!QueryValues.TryOperation(id, out ulong number) || await cluster.ReadOperationAsync(number, cancellation).ConfigureAwait(false) is not { } present)
-        {
-            throw Problems.UnknownOperation(id);
-        }
-
+        FenceOperationDocument present = await FencingEndpoints.FindAsync(id, cluster, cancellation).ConfigureAwait(false);
+        ulong number = present.Id;
         FenceOverrideRequest body = await RequestBody.ReadAsync(
             request, ApiJson.Default.FenceOverrideRequest, """{"who":"your name","reason":"why it may proceed"}""").ConfigureAwait(false);
         string who = RequestBody.Who(body.Who);
@@ -93,5 +98,22 @@ internal static class FenceWishEndpoints
             new Command { FenceOverride = new FenceOverride { Operation = number, Reason = reason, Who = who } },
             cancellation).ConfigureAwait(false);
         return TypedResults.Ok(await writer.After.ReadOperationAsync(number, cancellation).ConfigureAwait(false) ?? throw Problems.UnknownOperation(id));
+    }
+
+    private static async Task<Accepted<FenceOperationDocument>> CancelAsync(
+        [Description("The operation's id.")] string id, HttpRequest request, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
+    {
+        FenceOperationDocument present = await FencingEndpoints.FindAsync(id, cluster, cancellation).ConfigureAwait(false);
+        FenceCancelRequest body = await RequestBody.ReadAsync(
+            request, ApiJson.Default.FenceCancelRequest, """{"who":"your name","reason":"why it is not wanted"}""").ConfigureAwait(false);
+        FenceCancel cancel = new()
+        {
+            Operation = present.Id,
+            Who = RequestBody.Who(body.Who),
+            Reason = RequestBody.Optional(body.Reason, "reason", LongestReason),
+        };
+        writer.Node = present.Node;
+        string what = $"Cancelling fence operation {present.Id} on {present.Node}";
+        return await NodeEndpoints.OpenAsync(what, new Command { FenceCancel = cancel }, writer, cancellation).ConfigureAwait(false);
     }
 }

@@ -58,11 +58,15 @@ internal static class FencingEndpoints
     }
 
     private static async Task<Ok<FenceOperationDocument>> GetOperationAsync(
-        [Description("The operation's id.")] string id, ICluster cluster, CancellationToken cancellation)
+        [Description("The operation's id.")] string id, ICluster cluster, CancellationToken cancellation) =>
+        TypedResults.Ok(await FindAsync(id, cluster, cancellation).ConfigureAwait(false));
+
+    /// <exception cref="ProblemException">There is no such operation.</exception>
+    public static async Task<FenceOperationDocument> FindAsync(string id, ICluster cluster, CancellationToken cancellation)
     {
         FenceOperationDocument? operation = QueryValues.TryOperation(id, out ulong number)
             ? await cluster.ReadOperationAsync(number, cancellation).ConfigureAwait(false)
             : null;
-        return TypedResults.Ok(operation ?? throw Problems.UnknownOperation(id));
+        return operation ?? throw Problems.UnknownOperation(id);
     }
 }

@@ -98,6 +98,14 @@ internal static class NodeEndpoints
             throw Problems.AnotherLife(node, meant);
         }
 
+        bool insists = body.Force ?? Settings.OlderCallers.InsistsOnFence(request.Headers);
+        if (!insists && node.FenceLevels.Count == 0)
+        {
+            // This node's own file need not list the devices that its peers have for it.
+            await cluster.RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
+            node = await FindAsync(name, cluster, cancellation).ConfigureAwait(false);
+        }
+
         var command = new Command
         {
             FenceOpen = new FenceOpen
@@ -110,6 +118,8 @@ internal static class NodeEndpoints
                 IdempotencyKey = key,
                 TolerateSinceIndex = body.TolerateSince ?? 0,
                 Incarnation = body.Incarnation ?? 0,
+                OnlyIfItCanWork = !insists,
+                HasNoDevice = !insists && node.FenceLevels.Count == 0,
             },
         };
         return await OpenAsync($"Fencing {node.Name}", command, writer, cancellation).ConfigureAwait(false);

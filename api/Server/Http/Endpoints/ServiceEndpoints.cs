@@ -202,7 +202,7 @@ internal static class ServiceEndpoints
         ServiceList list = await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false);
         uint self = list.Hosts.FirstOrDefault(host => host.Name == list.AnsweredBy)?.Id ?? 0;
         string what = $"The report of service {Problems.Shown(name)} as {Advice.Word(body.Condition.Phase)}";
-        Command command = ServiceCommands.Report(name, self, body);
+        Command command = ServiceCommands.Report(name, self, body, list);
         if (list.Services.FirstOrDefault(each => each.Name == name) is { } service)
         {
             command.Notes.AddRange(ServiceNotes.Of(service, list.AnsweredBy, body));

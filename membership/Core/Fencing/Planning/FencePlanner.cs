@@ -176,6 +176,10 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
         {
             obstacles.Add($"without the votes of {target.Name} there would be no majority: it is refused until another voter is up");
         }
+        else if (state.Gate.Judge(FenceCause.Operator, target, seen: new() { OnlyIfItCanWork = true }).Hold != HoldCause.None)
+        {
+            obstacles.Add($"no fence device is ready for {target.Name}, which runs: it is refused without --force");
+        }
 
         if (leadsOn)
         {

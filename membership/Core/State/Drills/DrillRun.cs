@@ -50,7 +50,8 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
         {
             FollowDraining();
         }
-        else if (outcome.Accepted && command.FenceOpen is not null && outcome.Id == drill.Operation)
+        else if (outcome.Accepted && command.FenceOpen is not null && outcome.Id == drill.Operation
+            && (state.FeatureLevel < FeatureLevels.Rules || Operation is not { Phase: FencePhase.Closed }))
         {
             Fail(DrillFailure.Interrupted($"{command.FenceOpen.Requester} asked to fence {node.Name}"), keepsRequest: true);
         }

@@ -12,6 +12,15 @@ public static class AttemptFailures
     /// <summary>The devices did not answer in time, and may act yet.</summary>
     public const string TimedOut = "timed-out";
 
+    /// <summary>A device did not answer, or stopped answering.</summary>
+    public const string Unreachable = "unreachable";
+
+    /// <summary>A device or its agent reported an error of its own.</summary>
+    public const string Device = "device";
+
+    /// <summary>A device accepted the order, and the target was still on when the time ran out.</summary>
+    public const string StillOn = "still-on";
+
     /// <summary>The plug-in broke down with an error of its own. What its device did is not known; but it counts as a failure like any other, or one that always breaks would be asked again at once, for ever.</summary>
     public const string PlugInFault = "plug-in-fault";
 

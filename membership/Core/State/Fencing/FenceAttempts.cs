@@ -142,6 +142,7 @@ internal sealed class FenceAttempts(
         NodeRecord node = nodes[operation.Node];
         Invariant.Check(node.Incarnation == operation.Incarnation, "an open operation is for the newest incarnation of its node");
         operation.Evidence = evidence > operation.Evidence ? evidence : operation.Evidence;
+        operation.VoidCancellation();
         lifecycle.MarkFenced(node, evidence, operation.Id, "");
         if (groups.AnybodyWaitsFor(node))
         {

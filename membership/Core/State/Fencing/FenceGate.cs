@@ -6,11 +6,13 @@ namespace Cluster.Membership;
 /// <summary>Decides whether a fence may go on, or why it is held (L8). It changes nothing.</summary>
 /// <remarks>
 /// An operation ends its target's lease. So a running node meets the limits before its operation takes effect, whereas a silent
-/// one, which has no lease to lose, meets them before the first attempt.
+/// one, which has no lease to lose, meets them before the first attempt. For the same reason, only the fence of a running node
+/// must be able to work, and to help. Whether it helps is for an operator to judge, who may also insist on one that can't work.
 /// </remarks>
 internal sealed class FenceGate(
     StateContext context,
     SettingsTable settings,
+    NodeTable nodes,
     VoterTable voters,
     FenceLedger ledger,
     FenceHolds holds,
@@ -23,7 +25,8 @@ internal sealed class FenceGate(
     /// <param name="cause">Why it is wanted.</param>
     /// <param name="node">The target.</param>
     /// <param name="group">The service or lock space that wants it, if any.</param>
-    public GateVerdict Judge(FenceCause cause, NodeRecord node, GroupRecord? group = null)
+    /// <param name="seen">What the requester has observed.</param>
+    public GateVerdict Judge(FenceCause cause, NodeRecord node, GroupRecord? group = null, GateObservations seen = default)
     {
         bool needsOperator = node.IsMaintained;
         if (Mutants.IsOn(context.Mutations, MembershipMutations.IgnoreMaintenance))
@@ -33,10 +36,11 @@ internal sealed class FenceGate(
 
         return cause switch
         {
-            FenceCause.Operator or FenceCause.Drill => ByQuorum(node),
+            FenceCause.Operator or FenceCause.Drill => ByQuorum(node) ?? ByDevices(cause, node, group, seen) ?? GateVerdict.Go,
             _ when needsOperator => new(HoldCause.Maintenance, "it is in maintenance, so only an operator can fence it"),
             FenceCause.Silence => JudgeAttempt(node, null),
-            _ => ByCondition(cause, node) ?? ByEarlierFences(node, group) ?? ByQuorum(node),
+            _ => ByCondition(cause, node) ?? ByDevices(cause, node, group, seen) ?? ByEarlierFences(node, group)
+                ?? ByQuorum(node) ?? ByBenefit(node, group, seen) ?? GateVerdict.Go,
         };
     }
 
@@ -100,8 +104,44 @@ internal sealed class FenceGate(
     }
 
     /// <summary>An operation that can't stop the machine would free no service, and would stall the node's locks too.</summary>
-    public bool MayBeStopped(NodeRecord node) =>
-        devices.Readiness.Of(node.Id).Readiness != Readiness.NotReady && !devices.Topology.OnlyCutsOff(node);
+    public bool MayBeStopped(NodeRecord node) => WhyItFails(node, default) is null && !devices.Topology.OnlyCutsOff(node);
+
+    /// <summary>Can it work? One that can't would only take a running node out of the cluster.</summary>
+    private GateVerdict? ByDevices(FenceCause cause, NodeRecord node, GroupRecord? group, GateObservations seen)
+    {
+        // A lock space that accepts an expired lease needs no device.
+        bool needsDevice = cause == FenceCause.Operator
+            ? seen.OnlyIfItCanWork && node is { State: NodeLifeState.Up, IsSuspect: false }
+            : group is not { AcceptsExpiredLease: true };
+        return context.FeatureLevel >= FeatureLevels.Rules && needsDevice && WhyItFails(node, seen) is { } why
+            ? new GateVerdict(HoldCause.NoDevice, $"no fence device is ready for it: {why}")
+            : null;
+    }
+
+    /// <summary>Null unless the probes, or the lack of any device, show that no attempt would succeed.</summary>
+    private string? WhyItFails(NodeRecord node, GateObservations seen)
+    {
+        bool usesFiles = context.FeatureLevel >= FeatureLevels.Rules && !devices.Topology.Names(node);
+        if (usesFiles && devices.FilePathsTo(node.Id) is { Length: > 0 } paths)
+        {
+            bool areBroken = paths.All(path => path.State is { Verdict: PathVerdict.PathBroken } or { IsPassive: true });
+            return areBroken ? "no device in the other nodes' files has passed its probe" : null;
+        }
+
+        return devices.Readiness.Of(node.Id) is { Readiness: Readiness.NotReady } readiness ? readiness.Because
+            : usesFiles && seen.HasNoDevice ? "it has none"
+            : null;
+    }
+
+    /// <summary>Will it help? Not if no other node waits for the target, or could take its work.</summary>
+    private GateVerdict? ByBenefit(NodeRecord node, GroupRecord? group, GateObservations seen)
+    {
+        bool hasSuccessor = !seen.HasNoSuccessor && nodes.All.Any(other => other != node && other.State == NodeLifeState.Up
+            && (other is { IsArbiter: false, IsDraining: false } || group?.MemberMap.HasAnyOn(other.Id) == true));
+        return hasSuccessor || context.FeatureLevel < FeatureLevels.Rules
+            ? null
+            : new GateVerdict(HoldCause.NoSuccessor, "no other node could take over, so a fence would only stop what still runs");
+    }
 
     private GateVerdict? ByEarlierFences(NodeRecord node, GroupRecord? group)
     {
@@ -126,8 +166,8 @@ internal sealed class FenceGate(
         return isFull ? new GateVerdict(HoldCause.Window, "the cluster has reached fencing.windowMax") : null;
     }
 
-    private GateVerdict ByQuorum(NodeRecord node) =>
-        node.State == NodeLifeState.Up && quorum.WouldLoseQuorum(node) ? NoMajority(node) : GateVerdict.Go;
+    private GateVerdict? ByQuorum(NodeRecord node) =>
+        node.State == NodeLifeState.Up && quorum.WouldLoseQuorum(node) ? NoMajority(node) : null;
 
     private GateVerdict NoMajority(NodeRecord node) => new(
         voters.Configuration.Voters.Length == 2 ? HoldCause.TwoNode : HoldCause.Quorum,

@@ -106,6 +106,14 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
 
     public CommandOutcome Override(FenceOverride wish)
     {
+        if (context.FeatureLevel >= FeatureLevels.Rules && wish.Who is not ("" or FenceOperation.ByNotReadyLimit)
+            && ledger.Find(new OperationId(wish.Operation)) is { Hold: HoldCause.None, IsCancelled: false } free
+            && (free.Phase != FencePhase.Closed || free.Evidence != Evidence.None))
+        {
+            // It goes on already, or has succeeded.
+            return context.Accepted(free.Id.Value);
+        }
+
         if (ledger.FindOpen(wish.Operation) is not { } operation)
         {
             return context.Refused(
@@ -122,6 +130,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
         operation.OverriddenBy = wish.Who;
         operation.OverrideReason = wish.Reason;
         operation.OverriddenAfter = operation.Attempts.Count;
+        operation.VoidCancellation();
         Release(operation, wish.Who, wish.Reason);
         return context.Accepted(operation.Id.Value);
     }
@@ -182,6 +191,11 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
         if (context.FeatureLevel < FeatureLevels.Fencing || start.IntentWasLocal)
         {
             return null;
+        }
+
+        if (operation.IsCancelled)
+        {
+            return context.Refused(OutcomeCode.WrongState, $"operation {operation.Id.Value} is cancelled");
         }
 
         bool isHeld = operation.Hold != HoldCause.None;

@@ -39,6 +39,10 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         return null;
     }
 
+    /// <summary>The retained operations on a node's newest incarnation, oldest first.</summary>
+    public IEnumerable<FenceOperation> Of(NodeRecord node) =>
+        All.Where(each => each.Node == node.Id && each.Incarnation == node.Incarnation);
+
     public FenceOperation? OpenUnfencing(NodeId node)
     {
         foreach (FenceOperation operation in OpenOn(node))

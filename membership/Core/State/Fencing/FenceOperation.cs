@@ -12,6 +12,9 @@ public sealed class FenceOperation
     /// <summary>The same where it overrides a kubelet's hold. An operator's account may well be named "cluster".</summary>
     public const string ByNotReadyLimit = "kubernetes.fenceNotReadyAfter";
 
+    /// <summary>The <see cref="Result"/> of an operation that an operator has withdrawn.</summary>
+    public const string Cancelled = "cancelled";
+
     /// <summary>How many times switching a rebooted node on is tried before the operation is closed without.</summary>
     private const int SwitchOnAttempts = 5;
 
@@ -50,7 +53,7 @@ public sealed class FenceOperation
     /// <summary>Where it stands.</summary>
     public FencePhase Phase { get; internal set; }
 
-    /// <summary>How it ended: <c>fenced</c>, <c>powered-on</c>, <c>on-failed</c>, <c>confirmed</c>, <c>superseded</c>, <c>unfenced</c>; empty while open.</summary>
+    /// <summary>How it ended: <c>fenced</c>, <c>powered-on</c>, <c>on-failed</c>, <c>confirmed</c>, <c>superseded</c>, <c>unfenced</c>, <c>cancelled</c>; empty while open.</summary>
     public string Result { get; internal set; } = "";
 
     /// <summary>The strongest evidence gathered.</summary>
@@ -89,6 +92,15 @@ public sealed class FenceOperation
     /// <summary>How many attempts there were when they did: failures are counted from there.</summary>
     public int OverriddenAfter { get; internal set; }
 
+    /// <summary>Who has withdrawn it; empty if it is wanted. It stays open until no order can still take effect.</summary>
+    public string CancelledBy { get; internal set; } = "";
+
+    /// <summary>Why they did.</summary>
+    public string CancelReason { get; internal set; } = "";
+
+    /// <summary>No further attempt begins.</summary>
+    public bool IsCancelled => CancelledBy.Length > 0;
+
     /// <summary>What it was opened for. Below <see cref="FeatureLevels.Gate"/>, only the requester is recorded.</summary>
     public FenceCause Cause => NamedCause != FenceCause.Unspecified ? NamedCause
         : Requester == ByCluster ? FenceCause.Silence
@@ -122,4 +134,7 @@ public sealed class FenceOperation
 
     /// <summary>Once closed and saved: its bytes in a saved state.</summary>
     internal byte[]? Saved { get; set; }
+
+    /// <summary>The cancellation came too late, or a later request replaces it.</summary>
+    internal void VoidCancellation() => (CancelledBy, CancelReason) = ("", "");
 }

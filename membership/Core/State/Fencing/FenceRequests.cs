@@ -13,6 +13,7 @@ internal sealed class FenceRequests(
     FenceHolds holds,
     FenceGate gate,
     RunningFences runningFences,
+    FinishedFences finished,
     GroupTable groups,
     NodeLifecycle lifecycle,
     ReleaseRules releases,
@@ -64,7 +65,7 @@ internal sealed class FenceRequests(
             return runningFences.Request(cause, node, open);
         }
 
-        GateVerdict verdict = gate.Judge(cause, node);
+        GateVerdict verdict = gate.Judge(cause, node, seen: GateObservations.Of(open));
         if (verdict.Hold == HoldCause.Maintenance
             && open.Requester == FenceOperation.ByCluster
             && context.FeatureLevel >= FeatureLevels.Maintenance)
@@ -78,7 +79,7 @@ internal sealed class FenceRequests(
             return context.Refused(OutcomeCode.WrongState, $"{node.Name} is not fenced: {verdict.Detail}");
         }
 
-        if (Tolerated(node, open) is { } done)
+        if (finished.Answer(node, open) is { } done)
         {
             if (open.IdempotencyKey.Length > 0)
             {
@@ -89,7 +90,11 @@ internal sealed class FenceRequests(
         }
 
         FenceOperation? operation = ledger.OpenOperation(node.Id, node.Incarnation);
-        if (operation is not null && operation.Kind != open.Kind)
+        bool hasRules = context.FeatureLevel >= FeatureLevels.Rules;
+
+        // A reboot is asked for the fence in it. Where the cluster leaves failed nodes off, its own operation gives that.
+        bool isEnough = hasRules && operation is { Kind: FenceKind.Off, Requester: FenceOperation.ByCluster };
+        if (operation is not null && operation.Kind != open.Kind && !isEnough)
         {
             if (open.Kind != FenceKind.Off || operation.Phase != FencePhase.SeekingEvidence)
             {
@@ -109,8 +114,17 @@ internal sealed class FenceRequests(
             {
                 return context.Refused(
                     OutcomeCode.WrongState,
-                    $"{node.Name} can't be fenced: it is {node.State.ToString().ToLowerInvariant()}, and only a node that is up, "
-                    + "or down and not proven stopped, can be");
+                    finished.WhyNotReached(node, open)
+                    ?? $"{node.Name} can't be fenced: it is {node.State.ToString().ToLowerInvariant()}, "
+                    + "and only a node that is up, or down and not proven stopped, can be");
+            }
+
+            if (verdict.Hold == HoldCause.NoDevice)
+            {
+                return context.Refused(
+                    OutcomeCode.WrongState,
+                    $"{node.Name} runs, and {verdict.Detail}. The request would only take it out of the cluster. See "
+                    + $"'clusterctl readiness {node.Name}', or insist with --force (in the REST API, \"force\": true)");
             }
 
             if (gate.Judge(FenceCause.Operator, node).Hold != HoldCause.None)
@@ -142,7 +156,8 @@ internal sealed class FenceRequests(
             RebootLoops.Clear(node);
         }
 
-        operation.IsAskedFor = true;
+        operation.IsAskedFor |= !hasRules || cause != FenceCause.Silence;
+        operation.VoidCancellation();
         ledger.SupersedeUnfencing(node);
         if (open.IdempotencyKey.Length > 0)
         {
@@ -195,6 +210,12 @@ internal sealed class FenceRequests(
             return context.Accepted();
         }
 
+        if (context.FeatureLevel >= FeatureLevels.Rules && node.State == NodeLifeState.Fenced && !groups.AnybodyWaitsFor(node))
+        {
+            // There is nothing left to confirm, and the stronger evidence stands.
+            return context.Accepted();
+        }
+
         // The operation on a node that is only cut off stays open for its services.
         if (node.State != NodeLifeState.Down && !(node.State == NodeLifeState.Fenced && groups.ServiceWaitsFor(node)))
         {
@@ -211,6 +232,7 @@ internal sealed class FenceRequests(
             ledger.EndAttempt(operation, running, false, Evidence.None, AttemptFailures.Unreported, detail, "", 0);
         }
 
+        operation?.VoidCancellation();
         if (operation is not null && operation.Evidence < Evidence.ConfirmedByHuman)
         {
             operation.Evidence = Evidence.ConfirmedByHuman;
@@ -249,36 +271,4 @@ internal sealed class FenceRequests(
         { Requester: FenceOperation.ByCluster } => FenceCause.LateHolder,
         _ => FenceCause.Operator,
     };
-
-    /// <summary>
-    /// What has been done lately enough for a request that says how far back it looks: by position in the log, because wall
-    /// clocks jump. A node that has come back is another incarnation, and nothing that was done to the former one answers for it.
-    /// </summary>
-    private FenceOperation? Tolerated(NodeRecord node, FenceOpen open)
-    {
-        if (open.TolerateSinceIndex == 0 || context.FeatureLevel < FeatureLevels.Fencing)
-        {
-            return null;
-        }
-
-        foreach (FenceOperation operation in ledger.All)
-        {
-            bool isLate = operation.ClosedIndex.Value >= open.TolerateSinceIndex;
-            if (Mutants.IsOn(context.Mutations, MembershipMutations.TolerateByTime))
-            {
-                isLate = true;
-            }
-
-            if (operation.Node == node.Id
-                && operation.Incarnation == node.Incarnation
-                && operation.Kind == open.Kind
-                && operation is { Phase: FencePhase.Closed, Result: "fenced" or "powered-on" }
-                && isLate)
-            {
-                return operation;
-            }
-        }
-
-        return null;
-    }
 }

@@ -1,8 +1,19 @@
+using Cluster.Membership.Protocol;
+
 namespace Cluster.Membership;
 
-/// <summary>What a leader, or the lone node of two, tells <see cref="FenceGate"/> beyond the replicated state.</summary>
+/// <summary>What a requester, a leader or the lone node of two tells <see cref="FenceGate"/> beyond the state.</summary>
 internal readonly record struct GateObservations
 {
+    /// <summary>The operator has not insisted on a fence that is known to fail.</summary>
+    public bool OnlyIfItCanWork { get; init; }
+
+    /// <summary>The requester's own file has no device for the target either.</summary>
+    public bool HasNoDevice { get; init; }
+
+    /// <summary>By the services' definitions and reports, no other node could take over.</summary>
+    public bool HasNoSuccessor { get; init; }
+
     /// <summary>The failed attempts that count against <see cref="FencePolicy.AttemptsMax"/>.</summary>
     public int Failures { get; init; }
 
@@ -16,4 +27,11 @@ internal readonly record struct GateObservations
 
     /// <summary>Without the target, no majority would answer the leader.</summary>
     public bool CostsQuorum { get; init; }
+
+    public static GateObservations Of(FenceOpen open) => new()
+    {
+        OnlyIfItCanWork = open.OnlyIfItCanWork,
+        HasNoDevice = open.HasNoDevice,
+        HasNoSuccessor = open.HasNoSuccessor,
+    };
 }

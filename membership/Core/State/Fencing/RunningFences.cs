@@ -16,7 +16,7 @@ internal sealed class RunningFences(
             return context.Accepted(begun.Id.Value);
         }
 
-        GateVerdict verdict = gate.Judge(cause, node, groups.Find(open.Group));
+        GateVerdict verdict = gate.Judge(cause, node, groups.Find(open.Group), GateObservations.Of(open));
         if (node.State != NodeLifeState.Up || (verdict.Hold != HoldCause.None && !Lasts(cause, node, open.Group)))
         {
             return context.Refused(OutcomeCode.Stale, $"{node.Name} is not fenced: the cause has ended");

@@ -14,7 +14,8 @@ internal sealed class NodeJoins(
     NodeLifecycle lifecycle,
     UnfencingRules unfencing,
     NodeSuccession succession,
-    FenceDisproof disproof)
+    FenceDisproof disproof,
+    FenceCancellations cancellations)
 {
     public CommandOutcome Join(NodeJoin join)
     {
@@ -59,7 +60,8 @@ internal sealed class NodeJoins(
         }
 
         bool unproven = node.State is NodeLifeState.Up or NodeLifeState.Down || groups.AnybodyWaitsFor(node);
-        if (unproven && succession.ProveFormerLifeOver(node, join) is { } refusal)
+        List<(GroupRecord Service, GroupMember Holder)> claims = cancellations.ClaimsKeptBy(node, join);
+        if (unproven && succession.ProveFormerLifeOver(node, join, keepsClaims: claims.Count > 0) is { } refusal)
         {
             return refusal;
         }
@@ -71,6 +73,7 @@ internal sealed class NodeJoins(
         }
 
         lifecycle.MarkUp(node, join, understands);
+        claims.ForEach(claim => cancellations.KeepClaim(claim.Service, claim.Holder, node));
         ledger.ClosePowerOns(node);
         unfencing.Begin(node);
         return context.Accepted(node.Incarnation.Value);

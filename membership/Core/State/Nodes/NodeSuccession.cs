@@ -19,9 +19,9 @@ internal sealed class NodeSuccession(
     /// <summary>
     /// A daemon that starts while its former incarnation counts as up or down may join only when nothing of that incarnation can
     /// still run: the machine has rebooted, or every process that was a group member has ended. That is evidence
-    /// (process-exited); it must be enough for each of the groups concerned.
+    /// (process-exited); it must be enough for each of the groups concerned. A service needs none if the join keeps its claim.
     /// </summary>
-    public CommandOutcome? ProveFormerLifeOver(NodeRecord node, NodeJoin join)
+    public CommandOutcome? ProveFormerLifeOver(NodeRecord node, NodeJoin join, bool keepsClaims)
     {
         bool isUnknown = IsOfForgottenPast(node);
         if (Mutants.IsOn(context.Mutations, MembershipMutations.TrustFormerLives))
@@ -54,6 +54,11 @@ internal sealed class NodeSuccession(
 
         foreach ((GroupRecord group, MemberId member, _, _) in groups.UnprovenMembers(node.Id, node.Incarnation))
         {
+            if (keepsClaims && group.IsService)
+            {
+                continue;
+            }
+
             if (group.IsKernelHeld && kernel.RefuseWhileKernelRuns(node, group, rebooted) is { } held)
             {
                 return held;

@@ -36,7 +36,7 @@ internal sealed class ServiceClaims(
         }
         else if (report.FenceReason.Length > 0)
         {
-            RequestFence(report.FenceReason, node, group);
+            RequestFence(report, node, group);
         }
         else if (report.IsUnblocked)
         {
@@ -51,7 +51,7 @@ internal sealed class ServiceClaims(
     }
 
     /// <summary>It is repeated after each failed stop. Older levels record no hold, and limit no drained node.</summary>
-    private void RequestFence(string reason, NodeRecord node, GroupRecord group)
+    private void RequestFence(ServiceReport report, NodeRecord node, GroupRecord group)
     {
         if (context.FeatureLevel >= FeatureLevels.Gate || (!node.IsShuttingDown && gate.MayBeStopped(node)))
         {
@@ -59,11 +59,12 @@ internal sealed class ServiceClaims(
             {
                 Node = node.Id.Value,
                 Kind = settings.Values.Fencing.OnDown,
-                Reason = reason,
+                Reason = report.FenceReason,
                 Requester = FenceOperation.ByCluster,
                 Limited = !node.IsDraining,
                 Cause = FenceCause.FailedStop,
                 Group = group.Name,
+                HasNoSuccessor = report.HasNoSuccessor,
             });
         }
     }

@@ -100,7 +100,7 @@ public sealed class ImportDeviceTests
     [InlineData("delay=3 pcmk_delay_max=10", "delay=3s delayMax=13s")]
     [InlineData("'pcmk_delay_base=N1:1min;n2:0 n9:4' delay=2", "delay=2s delayOf=n1=62s n2=2s")]
     [InlineData("pcmk_off_timeout=30 pcmk_reboot_timeout=2m pcmk_on_timeout=1500ms", "offTimeout=120s onTimeout=1500ms")]
-    [InlineData("pcmk_monitor_timeout=120 pcmk_reboot_retries=4", "statusTimeout=2m tries=4")]
+    [InlineData("pcmk_monitor_timeout=120 pcmk_reboot_retries=4", "statusTimeout=120s tries=4")]
     [InlineData("pcmk_action_limit=-1 op start timeout=20 monitor interval=1h", "concurrency=1000 probeEvery=3600s")]
     [InlineData("meta target-role=stopped", "disabled=true")]
     public void Delays_and_timeouts_keep_their_length(string parameters, string expected) => Assert.Equal(

@@ -89,6 +89,7 @@ internal static class OperationRows
             Before = cluster => cluster.Nodes[2] = cluster.Nodes[2] with { State = NodeState.Down, DownReason = "silent for 900 ms" },
         },
         Write("POST /v1/fencing/operations/{id}/override", "/v1/fencing/operations/42/override", 200, """{"who":"ada","reason":"the rack is back"}""", """{"who":"ada"}"""),
+        Write("POST /v1/fencing/operations/{id}/cancel", "/v1/fencing/operations/42/cancel", 202, """{"who":"ada","reason":"the wrong node"}""", """{"reason":"the wrong node"}"""),
         Write("PUT /v1/fencing/devices/{name}", "/v1/fencing/devices/bmc-n3", 201, $$"""{"who":"ada","device":{{Device}}}""", """{"who":"ada"}"""),
         new("DELETE /v1/fencing/devices/{name}", "/v1/fencing/devices/spare?who=ada", 200) { BadQuery = "", BadProblem = "invalid-body" },
         new("POST /v1/fencing/devices/{name}/probe", "/v1/fencing/devices/bmc-n2/probe", 200) { BadQuery = "?target=n9" },

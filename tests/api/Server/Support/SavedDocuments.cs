@@ -48,6 +48,9 @@ internal static class SavedDocuments
         ClosedAtUnixMs = UnixMs(operation.ClosedAt ?? DateTime.UnixEpoch),
         Hold = operation.Held is { } held ? Enum.Parse<HoldCause>($"{held.Cause}") : HoldCause.None,
         HoldDetail = operation.Held?.Detail ?? "",
+        IsAskedFor = operation.Requester != Membership.FenceOperation.ByCluster,
+        CancelledBy = operation.CancelledBy ?? "",
+        CancelReason = operation.CancelReason ?? "",
         OverriddenBy = operation.OverriddenBy ?? "",
         OverrideReason = operation.OverrideReason ?? "",
     };

@@ -20,6 +20,18 @@ internal sealed class OperatorFence : MembershipFault
             {
                 FenceOpen = new FenceOpen { Node = target.Id.Value, Kind = kind, Reason = Name, Requester = "operator", IdempotencyKey = key },
             },
-            outcome => world.Trace.Line(target.Number, $"operator's request to fence: {outcome.Code} {outcome.Detail}"));
+            outcome =>
+            {
+                world.Trace.Line(target.Number, $"operator's request to fence: {outcome.Code} {outcome.Detail}");
+                if (outcome.Accepted && world.Plan.HasSlowDevices && random.Chance(0.6))
+                {
+                    world.After(random.LogMs(10, 5_000), () => Cancel(world, random.Pick(world.Members), outcome.Id));
+                }
+            });
     }
+
+    /// <summary>Slow devices leave time for a change of mind, which may meet any step of the operation.</summary>
+    private static void Cancel(World world, Machine asked, ulong operation) => asked.Daemon?.Submit(
+        new Command { FenceCancel = new() { Operation = operation, Who = "operator" } },
+        outcome => world.Trace.Line(asked.Number, $"operator's cancellation of {operation}: {outcome.Code} {outcome.Detail}"));
 }

@@ -137,7 +137,7 @@ internal sealed class SupervisorUnit(World world, Machine machine)
     {
         bool isAnswered = false;
         daemon?.Submit(
-            ServiceCommands.Report(service, machine.Id.Value, request),
+            ServiceCommands.Report(service, machine.Id.Value, request, request.Fence ? ListOf(daemon) : null),
             outcome => Answer(outcome.Accepted ? ListOf(daemon) : null));
         world.After(SimTime.Seconds(daemon is null ? 0 : 5), () => Answer(null));
 

@@ -81,6 +81,7 @@ export const results = {
   confirmed: { word: 'Confirmed by an operator', tone: 'good' },
   superseded: { word: 'Not needed any more', tone: 'none' },
   unfenced: { word: 'Unfenced', tone: 'good' },
+  cancelled: { word: 'Cancelled by an operator', tone: 'none' },
 };
 
 export const kinds = { reboot: 'Switch off, then on again', off: 'Switch off', on: 'Unfence, or switch on' };
