@@ -51,7 +51,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
             Devices = order.Devices,
             SelfFencing = Of(order.Guard),
             Operation = order.Operation.Value,
-            SkipsDelay = order.Sign is not null,
+            SkipsDelay = order.Sign is not null || order.IsInTurn,
             HeardCrash = engine.HeardCrash(order),
             IsAfterCut = action == FenceAction.On && (_mayStillRun is not { } ask || await ask(order.Operation, cancellation).ConfigureAwait(false)),
         };

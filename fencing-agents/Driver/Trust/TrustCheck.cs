@@ -30,12 +30,10 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
             .ToDictionary(pair => pair.First, pair => pair.Second.Refusal!, StringComparer.Ordinal);
         if (refusals.Count == 0)
         {
-            if (_hasReachedDevice)
-            {
-                await runtime.ReadAsync((node, _) => Reached(node), cancellation).ConfigureAwait(false);
-            }
-
-            return null;
+            bool isLate = _hasReachedDevice
+                && !await runtime.ReadAsync((node, now) => node.OrderReachedDevices(order, now), cancellation).ConfigureAwait(false);
+            const string Late = "It answered too late to act within this node's turn, so it got no order. Raise its --off-timeout.";
+            return isLate ? new FenceLevelResult(FenceResult.Failed(FenceFailure.Unreachable, Late), refusals) : null;
         }
 
         string detail = string.Join(' ', refusals.Select(pair => $"{pair.Key}: {pair.Value.Detail}"));
@@ -46,12 +44,6 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
     public async Task<IReadOnlyList<DeviceUse>> UsesAfterAsync(
         DeviceSource source, FenceLevelResult? level, CancellationToken cancellation) =>
         await Task.WhenAll(_uses.Select(use => KeepUnseenAsync(After(use, source, level), cancellation))).ConfigureAwait(false);
-
-    private bool Reached(ClusterNode node)
-    {
-        node.OrderReachedDevices(order);
-        return true;
-    }
 
     private DeviceUse After(DeviceUse use, DeviceSource source, FenceLevelResult? level)
     {

@@ -73,6 +73,9 @@ internal sealed class PeerDispatcher(
                 }
 
                 break;
+            case TurnRequest when standoff.IsPastRecall:
+                // The answer would not be sent, and yet would bind this node.
+                break;
             case TurnRequest request:
                 turns.Receive(request, now, effects.Messages);
                 break;

@@ -14,8 +14,9 @@ public sealed partial class ClusterNode
         AdvancePaced(now);
     }
 
-    /// <summary>Reports that the devices of an order <see cref="FenceOrder.IsInTurn"/> have answered, and get it now.</summary>
-    public void OrderReachedDevices(FenceOrder order) => _standoff.ReachedDevices(order.Attempt);
+    /// <summary>Reports that the devices of an order <see cref="FenceOrder.IsInTurn"/> have answered.</summary>
+    /// <returns>Whether they may get the order now. Later they could act in the peer's turn.</returns>
+    public bool OrderReachedDevices(FenceOrder order, MonotonicTime now) => _standoff.ReachedDevices(order.Attempt, now);
 
     /// <summary>Reports what each device of a level answered to a <see cref="PowerQuestion"/>; empty if that failed.</summary>
     public void PowerAnswered(ulong id, IReadOnlyList<DeviceAnswer> answers, MonotonicTime now)

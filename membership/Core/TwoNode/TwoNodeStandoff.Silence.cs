@@ -25,14 +25,18 @@ internal sealed partial class TwoNodeStandoff
     /// </summary>
     public bool IsPastRecall => _phase == Phase.Ordered && _isAtDevice;
 
-    /// <summary>The devices of an attempt have answered, and get the order now.</summary>
-    public void ReachedDevices(uint attempt)
+    /// <summary>The devices of an attempt have answered, and are about to get the order.</summary>
+    /// <returns>False if they must not, because the attempt was called back or half its time has passed.</returns>
+    public bool ReachedDevices(uint attempt, MonotonicTime now)
     {
-        _isAtDevice |= _phase == Phase.Ordered && attempt == (uint)_intent.Attempt;
+        bool isInTime = _phase == Phase.Ordered && attempt == (uint)_intent.Attempt && now <= _orderedAt + (_deadline / 2);
+        _isAtDevice |= isInTime;
         if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.RecallAcceptedOrder))
         {
             _isAtDevice = false;
         }
+
+        return isInTime;
     }
 
     /// <summary>Something was heard of a node.</summary>

@@ -37,7 +37,8 @@ internal sealed partial class TwoNodeStandoff
 
     /// <summary>
     /// If this node is only deaf, its messages would keep the peer from using its turn. So it is silent until just before the first
-    /// turn that it will use. It speaks through most of a turn that it leaves unused, or a link that heals would not be noticed.
+    /// turn that it will use. It speaks through most of a turn that it leaves unused, and to a peer in maintenance, which uses
+    /// none. If both were silent, a link that heals would not be noticed.
     /// </summary>
     private bool YieldsTurn(NodeRecord peer, MonotonicTime now)
     {
@@ -48,7 +49,8 @@ internal sealed partial class TwoNodeStandoff
 
         MembershipTiming timing = settings.Timing;
         MonotonicTime own = turns.NextStart(peer, silence.Since, TimeSpan.Zero);
-        return _phase == Phase.Watching && own != MonotonicTime.DistantFuture && now + (timing.LeaseBound / 2) < own
+        return _phase == Phase.Watching && !peer.IsSpared && own != MonotonicTime.DistantFuture
+            && now + (timing.LeaseBound / 2) < own
             && turns.With(peer.Id).NextStart(now, PairTurns.Tolerated(timing) + timing.LeaseBound) > now;
     }
 

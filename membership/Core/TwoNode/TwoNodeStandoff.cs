@@ -201,6 +201,7 @@ internal sealed partial class TwoNodeStandoff(
                 CallBack(now, host.Effects.FenceCancels);
                 break;
             case Phase.Ordered when now > _orderedAt + _deadline + s_reportGrace:
+                host.Effects.FenceCancels.Add((default, (uint)_intent.Attempt));
                 Finished((uint)_intent.Attempt, Unreported(now), now);
                 break;
             case Phase.Proven:

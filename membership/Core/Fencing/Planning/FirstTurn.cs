@@ -48,6 +48,16 @@ public static class FirstTurn
     private static int ServicesOf(NodeRecord node, ClusterState state) =>
         state.Groups.Count(group => group.IsService && group.Members.Any(each => each.Member.Node == node.Id));
 
-    private static uint DelayOf(NodeRecord node, ClusterState state) =>
-        state.Topology.LevelsOf(node) is [var first, ..] ? state.Topology.DelayOf(first, node.Name).LeastMs : 0;
+    /// <summary>The device's own delay, and the whole seconds that its agent is told to sleep.</summary>
+    private static long DelayOf(NodeRecord node, ClusterState state)
+    {
+        if (state.Topology.LevelsOf(node) is not [{ Devices: [var device, ..] } first, ..])
+        {
+            return 0;
+        }
+
+        string? sleep = state.Topology.FindDevice(device)?.Config.Parameters.FirstOrDefault(each => each.Name == "delay")?.Value;
+        _ = uint.TryParse(sleep?.TrimEnd('s'), NumberStyles.None, CultureInfo.InvariantCulture, out uint seconds);
+        return state.Topology.DelayOf(first, node.Name).LeastMs + (1000L * seconds);
+    }
 }

@@ -137,8 +137,11 @@ internal sealed class PairTurns(
                 : FirstTurn.IsOf(own, peer, settings.Values.Quorum);
         }
 
-        TurnSchedule wanted =
-            new(isFirst, Tolerated(settings.Timing), mine.Length, theirs.Length, settings.Timing.ClockRateBound);
+        // The first node can't use its turn before the grace of a peer that restarts is over.
+        MembershipTiming timing = settings.Timing;
+        TimeSpan grace = (isFirst ? peer : own) is { IsRestarting: true } second ? timing.LeaseBound + second.RestartGrace : default;
+        TimeSpan tolerated = grace > Tolerated(timing) ? grace : Tolerated(timing);
+        TurnSchedule wanted = new(isFirst, tolerated, mine.Length, theirs.Length, timing.ClockRateBound);
         if (wanted.IsValid && With(peer.Id).Answer(request, wanted, BusyUntil(peer.Id), now) is { } offer)
         {
             messages.Add(offer);
@@ -210,7 +213,7 @@ internal sealed class PairTurns(
 
     private bool GivesWay(NodeRecord own, NodeRecord peer)
     {
-        bool givesWay = FirstTurn.Yields(own, peer, state) || own.IsMaintenancePending || IsStopping || _isDiskHung;
+        bool givesWay = FirstTurn.Yields(own, peer, state) || own.IsMaintained || IsStopping || _isDiskHung;
         if (Mutants.IsOn(options.RestartMutations, RestartMutations.DrainedGoesFirst))
         {
             givesWay = false;
@@ -219,8 +222,13 @@ internal sealed class PairTurns(
         return givesWay;
     }
 
-    private TimeSpan LengthAgainst(NodeRecord peer) =>
-        LengthAgainst(peer, FailoverForecast.ForRace(state, levels.Of(peer.Id)), state, settings.Values);
+    /// <summary>A committed attempt may also use a level that only cuts the peer off.</summary>
+    private TimeSpan LengthAgainst(NodeRecord peer)
+    {
+        IReadOnlyList<FenceLevel> all = levels.Of(peer.Id);
+        bool isCommitted = state.OpenOperation(peer.Id, peer.Incarnation) is not null;
+        return LengthAgainst(peer, isCommitted ? all : FailoverForecast.ForRace(state, all), state, settings.Values);
+    }
 
     private Neighbour Of(NodeId peer)
     {

@@ -80,13 +80,16 @@ public sealed class TurnScheduleTests
         Assert.Contains(rig.Orders, each => each.By == rig[1]);
     }
 
-    [Fact]
-    public void A_delay_on_the_device_of_a_node_protects_that_node()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_delay_on_the_device_of_a_node_protects_that_node(bool isOfAgent)
     {
         FencingRig rig = Pair();
         foreach ((string node, uint delayMs) in new[] { ("n1", 0U), ("n2", 15_000U) })
         {
-            FenceDeviceConfig device = new() { Name = $"bmc-{node}", Agent = "ipmi", DelayBaseMs = delayMs };
+            FenceDeviceConfig device = new() { Name = $"bmc-{node}", Agent = "ipmi", DelayBaseMs = isOfAgent ? 0 : delayMs };
+            device.Parameters.Add(new DeviceParameter { Name = "delay", Value = $"{(isOfAgent ? delayMs / 1000 : 0)}" });
             device.Targets = new() { Names = { node } };
             rig.Submit(new Command { DeviceConfigure = new() { Device = device, Who = "ann" } });
         }
@@ -153,7 +156,7 @@ public sealed class TurnScheduleTests
         ClusterNode survivor = rig[1].Node;
         rig.Disturb(rig[2], 6.5, cuts: true);
         FenceOrder order = Assert.Single(rig.Orders).Order;
-        survivor.OrderReachedDevices(order);
+        Assert.True(survivor.OrderReachedDevices(order, rig.Cluster.Now));
         rig.Run(12);
         Assert.Equal(mutant != ToleranceMutations.None, survivor.IsQuorate(rig.Cluster.Now));
 
@@ -167,11 +170,63 @@ public sealed class TurnScheduleTests
     }
 
     [Fact]
+    public void A_device_that_answers_after_half_the_deadline_gets_no_order()
+    {
+        FencingRig rig = Pair();
+        rig.Disturb(rig[2], 16.5);
+
+        Assert.False(rig[1].Node.OrderReachedDevices(rig.Orders[0].Order, rig.Cluster.Now));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_short_cut_during_a_maintenance_ends_when_the_link_heals(int node)
+    {
+        FencingRig rig = Pair();
+        rig.Submit(new Command { NodeConfigure = new() { Node = (uint)node, Maintenance = true, Who = "ann" } });
+        rig.Run(3);
+        rig.Disturb(rig[node], 1.5, cuts: true);
+        rig.Run(1.5);
+
+        Assert.All(rig.Cluster.Machines, machine => Assert.True(machine.Node.LeaseDeadline > rig.Cluster.Now));
+    }
+
+    [Fact]
+    public void A_peer_that_hangs_in_its_restart_is_fenced_after_its_grace()
+    {
+        FencingRig rig = Pair();
+        rig[2].Node.PrepareRestart(TimeSpan.FromSeconds(15), rig.Cluster.Now);
+        rig.Run(1);
+        rig.Disturb(rig[2], 20);
+
+        Assert.Equal(16.8, rig.FirstOrderOf(1), 0.2);
+    }
+
+    [Fact]
+    public void A_requested_fence_through_a_fabric_device_gets_its_turn()
+    {
+        FencingRig rig = Pair();
+        FenceDeviceConfig device = new() { Name = "disk", Agent = "exec", UnfencesAtJoin = true, OffTimeoutMs = 60_000 };
+        device.Targets = new() { Names = { "n2" } };
+        rig.Submit(new Command { DeviceConfigure = new() { Device = device, Who = "ann" } });
+        rig.Run(1);
+        rig.Orders.ForEach(each => each.By.Node.AttemptFinished(
+            each.Order.Operation, each.Order.Attempt, TwoNodeTests.Off with { Evidence = Evidence.None }, rig.Cluster.Now));
+        rig.Run(1);
+        FenceOpen open = new() { Node = 2, Kind = FenceKind.Off, Reason = "test", Requester = "ann" };
+        rig.Submit(new Command { FenceOpen = open });
+        rig.Run(5);
+
+        Assert.Contains(rig.Orders, each => each.Order is { Action: AttemptAction.SwitchOff, Devices: ["disk"] });
+    }
+
+    [Fact]
     public void A_peer_that_still_answers_after_its_device_reported_it_off_is_not_left_behind()
     {
         FencingRig rig = Pair();
         rig.Disturb(rig[2], 6.5, cuts: true);
-        rig[1].Node.OrderReachedDevices(rig.Orders[0].Order);
+        rig[1].Node.OrderReachedDevices(rig.Orders[0].Order, rig.Cluster.Now);
         rig.Run(3);
         rig[1].Node.AttemptFinished(default, rig.Orders[0].Order.Attempt, TwoNodeTests.Off, rig.Cluster.Now);
         rig.Run(3);

@@ -33,6 +33,9 @@ internal sealed class Attempt(FenceOrder order, Daemon executor, Machine target,
     /// <summary>How many switches have not answered.</summary>
     public int Waiting { get; set; }
 
+    /// <summary>Its daemon has let it give an order in its node's turn.</summary>
+    public bool IsInTime { get; set; }
+
     /// <summary>Its daemon has told the agent to stop.</summary>
     public bool IsStopped { get; set; }
 

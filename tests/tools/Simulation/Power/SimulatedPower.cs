@@ -136,8 +136,14 @@ internal sealed class SimulatedPower(World world)
         BmcFault fault = bmc.Fault != BmcFault.Flapping ? bmc.Fault : _random.Chance(0.5) ? BmcFault.None : BmcFault.Unreachable;
         if (attempt.Order.IsInTurn && fault is not (BmcFault.Unreachable or BmcFault.WrongPassword))
         {
+            attempt.Executor.Input(now => attempt.IsInTime |= attempt.Executor.Core.OrderReachedDevices(attempt.Order, now));
+            if (!attempt.IsInTime)
+            {
+                Answer(attempt, 0, "unreachable");
+                return;
+            }
+
             world.Checks.Reached(attempt.Order, attempt.Executor);
-            attempt.Executor.Input(_ => attempt.Executor.Core.OrderReachedDevices(attempt.Order));
         }
 
         switch (fault)
