@@ -14,12 +14,12 @@ internal sealed class IdleMarks(string socketPath, string space, MemberId member
     private const int PageBytes = 4096;
     private const int FormerFilesKept = 8;
 
-    private readonly string _prefix = Path.GetFullPath($"{socketPath}+{space}+");
+    private readonly SocketFiles _files = new(socketPath);
     private readonly Stack<uint> _free = new();
     private GrantFile? _file;
     private uint _end;
 
-    private string FullPath => $"{_prefix}{member.Value}.idle";
+    private string FullPath => _files.IdlePathOf(space, member);
 
     /// <summary>A mark that is not set; null if the file can't take one.</summary>
     public IdleMark? TryAdd()
@@ -59,12 +59,7 @@ internal sealed class IdleMarks(string socketPath, string space, MemberId member
     private GrantFile Create()
     {
         File.Delete(FullPath);
-        string[] formers = Directory.GetFiles(Path.GetDirectoryName(_prefix)!, $"{Path.GetFileName(_prefix)}*.idle");
-        foreach (string old in formers.OrderByDescending(path => File.GetLastWriteTimeUtc(path)).Skip(FormerFilesKept))
-        {
-            File.Delete(old);
-        }
-
+        _files.DeleteIdleFiles(space, FormerFilesKept);
         return new GrantFile(FullPath, logger);
     }
 }

@@ -5,29 +5,27 @@ namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
 /// An empty file beside the socket for each lock space that was joined on first use and not left for being unused. By these the
-/// next lockd tells a client that returns from one that only says so. Nothing is synced: no client outlives the machine.
+/// next lockd tells a client that returns from one that only says so.
 /// </summary>
 internal sealed class SpaceMarks
 {
-    private const string Suffix = ".joined";
-
     // A daemon that has just restarted may not list all groups yet.
     private const int SweepsUntilForgotten = 10;
 
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _paths = [];
+    private readonly HashSet<string> _marked = [];
 
     // The lock spaces that have files here but no member, and for how many sweeps their groups have been missing.
     private readonly Dictionary<string, int> _leftovers;
     private readonly ReplayFiles _replayFiles;
-    private readonly string _socket;
+    private readonly SocketFiles _files;
     private readonly ILogger _logger;
 
     public SpaceMarks(string socketPath, ILogger logger)
     {
-        (_socket, _logger) = (Path.GetFullPath(socketPath), logger);
-        Try(() => _paths.UnionWith(Directory.GetFiles(Path.GetDirectoryName(_socket)!, $"*{Suffix}")));
-        _leftovers = All().Where(space => !IsOfOtherSocket(space)).ToDictionary(space => space, _ => 0);
+        (_files, _logger) = (new SocketFiles(socketPath), logger);
+        Try(() => _marked.UnionWith(_files.SpacesWith(SpaceFile.Joined)));
+        _leftovers = All().Where(space => !_files.MayBeOfOtherSocket(space)).ToDictionary(space => space, _ => 0);
         _replayFiles = new ReplayFiles(socketPath, logger);
     }
 
@@ -36,26 +34,23 @@ internal sealed class SpaceMarks
     {
         lock (_gate)
         {
-            return _paths.Contains(PathOf(space));
+            return _marked.Contains(space);
         }
     }
 
     public string[] All()
     {
-        string prefix = $"{_socket}.";
         lock (_gate)
         {
-            return [.. _paths.Select(path => path[..^Suffix.Length])
-                .Where(stem => stem.StartsWith(prefix, StringComparison.Ordinal)).Select(stem => stem[prefix.Length..])];
+            return [.. _marked];
         }
     }
 
     public void Set(string space, bool isJoined)
     {
-        string path = PathOf(space);
         lock (_gate)
         {
-            _ = isJoined ? _paths.Add(path) : _paths.Remove(path);
+            _ = isJoined ? _marked.Add(space) : _marked.Remove(space);
             _leftovers.Remove(space);
         }
 
@@ -64,7 +59,7 @@ internal sealed class SpaceMarks
             _replayFiles.SetBarred(space, isBarred: false); // Nothing is left to replay.
         }
 
-        Try(isJoined ? () => File.WriteAllText(path, "") : () => File.Delete(path));
+        Try(() => _files.Mark(SpaceFile.Joined, space, isJoined));
     }
 
     /// <summary>After a member has left. The files that it has kept for a successor go when the group is forgotten.</summary>
@@ -91,20 +86,14 @@ internal sealed class SpaceMarks
                 if (_leftovers[space] >= SweepsUntilForgotten)
                 {
                     TestimonyOf(space).Save([]);
-                    Try(() => File.Delete(SummaryFile.PathOf(_socket, space)));
+                    Try(() => _files.Delete(SpaceFile.Summary, space));
                     Set(space, isJoined: false);
                 }
             }
         }
     }
 
-    // Another socket's name may begin with this one's.
-    private bool IsOfOtherSocket(string space) =>
-        space.Index().Any(each => each.Item == '.' && Path.Exists($"{_socket}.{space[..each.Index]}"));
-
-    private TestimonyFile TestimonyOf(string space) => new(_socket, space, _logger);
-
-    private string PathOf(string space) => $"{_socket}.{space}{Suffix}";
+    private TestimonyFile TestimonyOf(string space) => new(_files.Socket, space, _logger);
 
     private void Try(Action access)
     {
@@ -114,7 +103,7 @@ internal sealed class SpaceMarks
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Log.SpaceMarksFailed(_logger, _socket, e.Message);
+            Log.SpaceMarksFailed(_logger, _files.Socket, e.Message);
         }
     }
 }

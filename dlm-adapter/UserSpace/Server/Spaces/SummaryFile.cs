@@ -9,9 +9,7 @@ internal sealed class SummaryFile(string socketPath, string space, ILogger logge
 {
     private GrantFile? _file;
 
-    public string FullPath { get; } = PathOf(socketPath, space);
-
-    public static string PathOf(string socket, string name) => Path.GetFullPath($"{socket}+{name}.summary");
+    public string FullPath { get; } = new SocketFiles(socketPath).PathOf(SpaceFile.Summary, space);
 
     public IRecordMemory? Create(byte[] stamp)
     {

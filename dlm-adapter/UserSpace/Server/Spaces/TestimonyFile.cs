@@ -13,7 +13,7 @@ internal sealed partial class TestimonyFile(string socketPath, string space, ILo
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
     private static readonly TaskScheduler s_writer = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
-    private readonly string _path = $"{socketPath}.{space}.testimony";
+    private readonly string _path = new SocketFiles(socketPath).PathOf(SpaceFile.Testimony, space);
     private Testimony[]? _unwritten;
     private volatile Task _written = Task.CompletedTask;
 
@@ -55,7 +55,7 @@ internal sealed partial class TestimonyFile(string socketPath, string space, ILo
         }
 
         string draft = AtomicFile.DraftOf(_path);
-        using (FileStream file = ReplayFiles.CreatePrivate(draft))
+        using (FileStream file = SocketFiles.CreatePrivate(draft))
         {
             foreach (byte[] piece in TestimonyCodec.EncodeInPieces(testimonies))
             {

@@ -23,7 +23,7 @@ public sealed class ReleasedGrantTests
     {
         using TemporaryFolder folder = ReleaseHistory.Unpack(release, Records);
         ReplayFiles files = new(folder["run/lockd.sock"], NullLogger.Instance);
-        using GrantFile file = files.OpenGrants(Assert.Single(files.SpacesWithGrants()))!;
+        using GrantFile file = files.OpenGrants(Assert.Single(files.SpacesWith(SpaceFile.Grants)))!;
 
         GrantRecord record = new(file, newest: new(41));
 

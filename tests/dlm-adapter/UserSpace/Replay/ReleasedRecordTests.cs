@@ -62,6 +62,6 @@ public sealed class ReleasedRecordTests
         byte[]? bitmap = LockSummary.Decode(File.ReadAllText(folder["run/summary"]));
 
         Assert.Equal(["invoice/7", "größe"], names.Where(name => OwnSummary.Names(bitmap, ResourceName.Create(name))));
-        Assert.True(File.Exists(SummaryFile.PathOf(folder["run/lockd.sock"], "orders")));
+        Assert.True(new SocketFiles(folder["run/lockd.sock"]).Exists(SpaceFile.Summary, "orders"));
     }
 }

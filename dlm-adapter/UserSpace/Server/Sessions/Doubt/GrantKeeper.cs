@@ -39,7 +39,7 @@ internal sealed class GrantKeeper : IDisposable
         (_membership, _replay, _logger) = (membership, replay, logger);
         _restored = new RestoredSessions(sessions, limits, replay, logger, _stop.Token);
         Dictionary<string, MemberRecord> left = replay.Files.LoadRecords();
-        foreach (string space in replay.Files.SpacesWithGrants())
+        foreach (string space in replay.Files.SpacesWith(SpaceFile.Grants))
         {
             Open(space, new MemberId(left.GetValueOrDefault(space)?.Member ?? 0));
         }
@@ -236,7 +236,7 @@ internal sealed class GrantKeeper : IDisposable
             }
 
             _records.Remove(record.Name);
-            _replay.Files.DeleteGrants(record.Name);
+            _replay.Files.Delete(SpaceFile.Grants, record.Name);
             record.Close();
         }
     }

@@ -150,7 +150,7 @@ internal sealed class OrphanKeeper(
         {
             if (await RecordAsync([]).ConfigureAwait(false))
             {
-                files.DeleteRecord(Host.Name);
+                files.Delete(SpaceFile.Member, Host.Name);
                 return;
             }
 

@@ -5,19 +5,17 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// What a lockd leaves beside its socket for the next one: the key of the seals, a <see cref="MemberRecord"/> and a
-/// <see cref="GrantFile"/> for each lock space, and a mark for each in which replay is barred. Nothing is synced: no client
-/// outlives the machine.
+/// Reads and writes what a lockd leaves for the next one: the key of the seals, a <see cref="MemberRecord"/> and a
+/// <see cref="GrantFile"/> for each lock space, and a mark for each in which replay is barred. A failure is logged.
 /// </summary>
 internal sealed class ReplayFiles(string socketPath, ILogger logger)
 {
-    private const string RecordSuffix = ".member";
-    private const string GrantsSuffix = ".grants";
+    private readonly SocketFiles _files = new(socketPath);
 
     /// <summary>Reads the key, or makes and stores one.</summary>
     public byte[] LoadKey()
     {
-        string path = $"{socketPath}.key";
+        string path = _files.KeyPath;
         byte[] key = RandomNumberGenerator.GetBytes(LockSeals.KeyBytes);
         Change(path, () =>
         {
@@ -27,38 +25,31 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
                 return;
             }
 
-            using FileStream file = CreatePrivate(path);
+            using FileStream file = SocketFiles.CreatePrivate(path);
             file.Write(key);
         });
         return key;
     }
 
-    public bool IsBarred(string space) => File.Exists(MarkOf(space));
+    public bool IsBarred(string space) => _files.Exists(SpaceFile.Barred, space);
 
-    public void SetBarred(string space, bool isBarred)
-    {
-        string path = MarkOf(space);
-        Change(path, isBarred ? () => File.WriteAllText(path, "") : () => File.Delete(path));
-    }
+    public void SetBarred(string space, bool isBarred) =>
+        Change(_files.PathOf(SpaceFile.Barred, space), () => _files.Mark(SpaceFile.Barred, space, isBarred));
 
     /// <summary>The records that former lockds have left, by lock space.</summary>
     public Dictionary<string, MemberRecord> LoadRecords()
     {
         Dictionary<string, MemberRecord> records = [];
-        string full = Path.GetFullPath(socketPath);
-        string[] paths = [];
-        Change(full, () => paths = Directory.GetFiles(Path.GetDirectoryName(full)!, $"*{RecordSuffix}"));
-        foreach (string path in paths.Where(path => path.StartsWith($"{full}.", StringComparison.Ordinal)))
+        foreach (string space in SpacesWith(SpaceFile.Member))
         {
+            string path = _files.PathOf(SpaceFile.Member, space);
             Change(path, () =>
             {
                 using FileStream file = File.OpenRead(path);
                 MemberRecord record = MemberRecord.Read(file);
-
-                // Another socket's name may begin with this one's.
-                if (Path.GetFileName(RecordOf(record.Space)) == Path.GetFileName(path))
+                if (record.Space == space) // Else it is another socket's.
                 {
-                    records[record.Space] = record;
+                    records[space] = record;
                 }
             });
         }
@@ -69,10 +60,10 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
     /// <summary>Replaces the record as a whole. False: the former one stays.</summary>
     public bool TrySave(MemberRecord record)
     {
-        string path = RecordOf(record.Space), draft = AtomicFile.DraftOf(path);
+        string path = _files.PathOf(SpaceFile.Member, record.Space), draft = AtomicFile.DraftOf(path);
         return Change(path, () =>
         {
-            using (FileStream file = CreatePrivate(draft))
+            using (FileStream file = SocketFiles.CreatePrivate(draft))
             {
                 record.Write(file);
             }
@@ -81,54 +72,29 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
         });
     }
 
-    public void DeleteRecord(string space) => Change(RecordOf(space), () => File.Delete(RecordOf(space)));
+    public void Delete(SpaceFile kind, string space) => Change(_files.PathOf(kind, space), () => _files.Delete(kind, space));
 
-    public string[] SpacesWithGrants()
+    public string[] SpacesWith(SpaceFile kind)
     {
-        string prefix = $"{Path.GetFullPath(socketPath)}+";
-        string[] paths = [];
-        Change(socketPath, () => paths = Directory.GetFiles(Path.GetDirectoryName(prefix)!, $"*{GrantsSuffix}"));
-        return
-        [
-            .. paths.Where(path => path.StartsWith(prefix, StringComparison.Ordinal))
-                .Select(path => path[prefix.Length..^GrantsSuffix.Length])
-                .Where(space => !space.Contains('+', StringComparison.Ordinal)),
-        ];
+        string[] spaces = [];
+        Change(_files.Socket, () => spaces = _files.SpacesWith(kind));
+        return spaces;
     }
 
     /// <summary>Creates the file if there is none. Null if that fails.</summary>
     public GrantFile? OpenGrants(string space)
     {
+        string path = _files.PathOf(SpaceFile.Grants, space);
         try
         {
-            return new GrantFile(GrantsOf(space), logger);
+            return new GrantFile(path, logger);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            ReplayLog.GrantsNotRecorded(logger, GrantsOf(space), e.Message);
+            ReplayLog.GrantsNotRecorded(logger, path, e.Message);
             return null;
         }
     }
-
-    public void DeleteGrants(string space) => Change(GrantsOf(space), () => File.Delete(GrantsOf(space)));
-
-    public static FileStream CreatePrivate(string path)
-    {
-        File.Delete(path);
-        return new FileStream(path, new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        });
-    }
-
-    private string RecordOf(string space) => $"{socketPath}.{space}{RecordSuffix}";
-
-    // No lock space has a plus in its name, so no other socket's file has this name.
-    private string GrantsOf(string space) => $"{socketPath}+{space}{GrantsSuffix}";
-
-    private string MarkOf(string space) => $"{socketPath}.{space}.no-replay";
 
     private bool Change(string path, Action change)
     {

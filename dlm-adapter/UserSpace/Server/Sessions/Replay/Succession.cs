@@ -285,7 +285,7 @@ internal sealed class Succession(
 
             if (forgets)
             {
-                replay.Files.DeleteRecord(left.Space);
+                replay.Files.Delete(SpaceFile.Member, left.Space);
             }
             else
             {
