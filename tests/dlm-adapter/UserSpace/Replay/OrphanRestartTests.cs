@@ -1,4 +1,5 @@
 using Cluster.Locks.Contract;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Server;
 
@@ -62,7 +63,7 @@ public sealed class OrphanRestartTests
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
         await cluster[0].LeaveOrphanAsync("r");
         await UntilGuardedAsync(cluster, "s");
-        Hosting.LockSpaceHost host = cluster[0].Lockd.Hosts.Single();
+        LockSpaceHost host = cluster[0].Lockd.Hosts.Single();
         host.Users.Orphans.Changed = () => host.End("expelled");
 
         await cluster[0].LeaveOrphanAsync("late");
@@ -238,10 +239,10 @@ public sealed class OrphanRestartTests
         new MemberRecord("s", 7, [new(7, 1, 2)], [new(ResourceName.Create("r"), LockMode.EX, new(9), 3)]).Write(whole);
         byte[] bytes = whole.ToArray();
 
-        Assert.Equal(9ul, Assert.Single(MemberRecord.Read(new MemoryStream(bytes)).Orphans).Token.Value);
+        Assert.Equal(9ul, Assert.Single(MemberRecordCodec.Read(new MemoryStream(bytes)).Orphans).Token.Value);
         Assert.All(
             Enumerable.Range(0, bytes.Length),
-            length => Assert.ThrowsAny<IOException>(() => MemberRecord.Read(new MemoryStream(bytes, 0, length))));
+            length => Assert.ThrowsAny<IOException>(() => MemberRecordCodec.Read(new MemoryStream(bytes, 0, length))));
     }
 
     // The client's own registration counts as a holder too, as it has the same process id.

@@ -1,4 +1,5 @@
 using Cluster.Client.Processes;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Locks.UserSpace.Server;

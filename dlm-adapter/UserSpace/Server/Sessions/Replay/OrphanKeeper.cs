@@ -154,7 +154,7 @@ internal sealed class OrphanKeeper(
                 return;
             }
 
-            await Task.Delay(OrphanGuard.ReleasePause).ConfigureAwait(false);
+            await Task.Delay(GuardCalls.ReleasePause).ConfigureAwait(false);
             _ = space.Holders.RetryReleases();
         }
     }
@@ -171,7 +171,7 @@ internal sealed class OrphanKeeper(
 
         if (needsGuard && _ticket is null)
         {
-            _ticket = space.Holders.Take(_own.Holder);
+            _ticket = space.Holders.Take(_own.ToHolder());
             if (await _ticket.Registration.ConfigureAwait(false) is not null)
             {
                 ReturnTicket();
@@ -189,8 +189,8 @@ internal sealed class OrphanKeeper(
             return true;
         }
 
-        if (!await OrphanGuard.TryReleaseAsync(_formers, membership, CancellationToken.None).ConfigureAwait(false)
-            || await space.Holders.WhenSettled(_own.Holder).ConfigureAwait(false) is not null)
+        if (!await GuardCalls.TryReleaseAsync(_formers, membership, CancellationToken.None).ConfigureAwait(false)
+            || await space.Holders.WhenSettled(_own.ToHolder()).ConfigureAwait(false) is not null)
         {
             return false;
         }

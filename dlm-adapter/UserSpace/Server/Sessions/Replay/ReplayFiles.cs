@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Cluster.Linux;
+using Cluster.Locks.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -46,7 +47,7 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
             Change(path, () =>
             {
                 using FileStream file = File.OpenRead(path);
-                MemberRecord record = MemberRecord.Read(file);
+                MemberRecord record = MemberRecordCodec.Read(file);
                 if (record.Space == space) // Else it is another socket's.
                 {
                     records[space] = record;

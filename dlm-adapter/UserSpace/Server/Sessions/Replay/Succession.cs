@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Cluster.Client;
+using Cluster.Locks.Hosting;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
@@ -181,13 +182,13 @@ internal sealed class Succession(
     {
         while (!deadline.IsCancellationRequested && Array.Find(Left(), each => IsForGood(each.Member)) is { } left)
         {
-            if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, deadline).ConfigureAwait(false))
+            if (await GuardCalls.TryReleaseAsync(left.Guards, membership, deadline).ConfigureAwait(false))
             {
                 NoteReleased(left, forgets: true, _isForGood ? "lockd stops for good" : "this node has been down");
             }
             else
             {
-                await Task.Delay(OrphanGuard.ReleasePause, CancellationToken.None).ConfigureAwait(false);
+                await Task.Delay(GuardCalls.ReleasePause, CancellationToken.None).ConfigureAwait(false);
             }
         }
     }
@@ -209,7 +210,7 @@ internal sealed class Succession(
                         ReplayLog.OrphansWait(logger, left.Space, refusal);
                     }
                 }
-                else if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, stop).ConfigureAwait(false))
+                else if (await GuardCalls.TryReleaseAsync(left.Guards, membership, stop).ConfigureAwait(false))
                 {
                     bool isLate = !isOver && window.IsCompletedSuccessfully;
                     if (isLate && areInherited)

@@ -1,16 +1,11 @@
 using Cluster.Client;
+using Cluster.Locks.Hosting;
 using Cluster.Membership;
 
 namespace Cluster.Locks.UserSpace.Server;
 
-/// <summary>
-/// A lockd's registration as the holder of its member's orphans. It outlasts the process, so the daemon gives nothing of that
-/// member away before a later lockd has released it, or the node stops or is fenced.
-/// </summary>
-/// <param name="Member">The member.</param>
-/// <param name="Process">That lockd's process id.</param>
-/// <param name="StartTicks">Its start time.</param>
-internal sealed record OrphanGuard(ulong Member, int Process, ulong StartTicks)
+/// <summary>Names guards to the daemon.</summary>
+internal static class GuardCalls
 {
     /// <summary>Between attempts to release.</summary>
     public static readonly TimeSpan ReleasePause = TimeSpan.FromMilliseconds(200);
@@ -18,7 +13,7 @@ internal sealed record OrphanGuard(ulong Member, int Process, ulong StartTicks)
     // Marks it as a guard for the daemon (HolderProcess.Linger).
     private static readonly TimeSpan Linger = TimeSpan.FromDays(49);
 
-    public HolderProcess Holder => new(Process, StartTicks) { Linger = Linger };
+    public static HolderProcess ToHolder(this OrphanGuard guard) => new(guard.Process, guard.StartTicks) { Linger = Linger };
 
     /// <summary>False: the daemon has not confirmed all releases. They may be repeated.</summary>
     public static async Task<bool> TryReleaseAsync(OrphanGuard[] guards, IMembershipClient membership, CancellationToken stop)
@@ -29,7 +24,7 @@ internal sealed record OrphanGuard(ulong Member, int Process, ulong StartTicks)
         {
             foreach (OrphanGuard guard in guards)
             {
-                await membership.ReleaseHolderAsync(new MemberId(guard.Member), guard.Holder, deadline.Token)
+                await membership.ReleaseHolderAsync(new MemberId(guard.Member), guard.ToHolder(), deadline.Token)
                     .ConfigureAwait(false);
             }
 

@@ -2,12 +2,8 @@ using Cluster.Locks.Hosting;
 
 namespace Cluster.Locks.UserSpace.Server;
 
-/// <summary>What the next lockd must know of this one's member of a lock space, and no client can replay.</summary>
-/// <param name="Space">The lock space.</param>
-/// <param name="Member">The member that held the orphans.</param>
-/// <param name="Guards">Those that may be registered: the member's own, and those of former members.</param>
-/// <param name="Orphans">The orphans.</param>
-internal sealed record MemberRecord(string Space, ulong Member, OrphanGuard[] Guards, OrphanGrant[] Orphans)
+/// <summary>The stored form of a <see cref="MemberRecord"/>.</summary>
+internal static class MemberRecordCodec
 {
     // A later release may append fields.
     private const uint Magic = 0x314D_4B4C;
@@ -33,22 +29,22 @@ internal sealed record MemberRecord(string Space, ulong Member, OrphanGuard[] Gu
         static InvalidDataException Damaged() => new("it is damaged, or was not written by lockd");
     }
 
-    public void Write(Stream stream)
+    public static void Write(this MemberRecord record, Stream stream)
     {
         using BinaryWriter writer = new(stream);
         writer.Write(Magic);
-        writer.Write(Space);
-        writer.Write(Member);
-        writer.Write(Guards.Length);
-        foreach (OrphanGuard guard in Guards)
+        writer.Write(record.Space);
+        writer.Write(record.Member);
+        writer.Write(record.Guards.Length);
+        foreach (OrphanGuard guard in record.Guards)
         {
             writer.Write(guard.Member);
             writer.Write(guard.Process);
             writer.Write(guard.StartTicks);
         }
 
-        writer.Write(Orphans.Length);
-        foreach (OrphanGrant orphan in Orphans)
+        writer.Write(record.Orphans.Length);
+        foreach (OrphanGrant orphan in record.Orphans)
         {
             writer.Write(orphan.Resource.Text);
             writer.Write((byte)orphan.Mode);
