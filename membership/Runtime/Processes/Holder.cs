@@ -12,7 +12,7 @@ namespace Cluster.Runtime.Processes;
 /// <param name="User">The member's user, who may release it.</param>
 /// <param name="Group">The group named after that user, or none. The policy kills only processes of either.</param>
 /// <param name="Policy">What becomes of it if it does not let go.</param>
-internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint User, uint Group, HolderPolicy Policy)
+internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint User, uint Group, HolderPolicy Policy) : IHolder
 {
     /// <inheritdoc cref="HolderProcess.Linger"/>
     public TimeSpan Linger { get; init; }
@@ -23,13 +23,19 @@ internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint Use
     /// <inheritdoc cref="HolderProcess.Origin"/>
     public MemberId Origin { get; init; }
 
-    public HolderKey Key => new(Process, IsGuard, Origin);
+    public HolderKey Key => new(KeyOf(Process), IsGuard, Origin);
+
+    public bool HasTimeout => Policy.Action != LateHolder.Wait;
 
     /// <summary>Answers for its descendants after its end; see <see cref="HolderProcess.HeirStartTicks"/>.</summary>
     public ProcessIdentity? Heir { get; init; }
 
+    public ProcessKey? HeirKey => Heir is { } heir ? KeyOf(heir) : null;
+
     /// <summary>The process that keeps it a holder: itself, then its heir. Null once both have ended.</summary>
     public ProcessIdentity? Survivor => !Process.HasEnded() ? Process : Heir is { } heir && !heir.HasEnded() ? heir : null;
+
+    public static ProcessKey KeyOf(ProcessIdentity process) => new(process.Id, process.StartTicks);
 
     /// <summary>The mark of a guard; see <see cref="HolderProcess.Linger"/>.</summary>
     public static bool IsGuardLinger(TimeSpan linger) => linger >= TimeSpan.FromDays(49);

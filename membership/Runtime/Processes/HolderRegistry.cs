@@ -7,29 +7,20 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Runtime.Processes;
 
-/// <summary>
-/// The processes that act on what this node's members hold. A member counts as stopped only when none of its holders is left
-/// (S3): each was released or is proven ended. No timeout stands in for that; a timeout only starts the policy that brings it
-/// about.
-/// </summary>
-internal sealed partial class HolderRegistry : IAsyncDisposable
+/// <summary>The shell of this node's <see cref="HolderTable{THolder}"/>: its lock, its files and the holders' policies.</summary>
+internal sealed partial class HolderRegistry : IHolderStore<Holder>, IAsyncDisposable
 {
-    /// <summary>Bounds the files that one member can make the daemon write.</summary>
-    private const int MaxPerMember = 65_536;
-
-    private const int SweepEvery = 256;
-
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_actAgain = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<MemberId, Dictionary<HolderKey, Entry>> _members = [];
+    private readonly HolderTable<Holder> _table;
     private readonly CancellationTokenSource _stop = new();
     private readonly HolderFiles _files;
     private readonly FenceRequest _fence;
     private readonly ILogger _logger;
     private readonly OwnedTasks _evictions;
-    private bool _dropsGuards;
+    private long? _startedAt;
 
     /// <param name="files">Where the holders outlive this process.</param>
     /// <param name="fence">Asks the cluster to fence this node, with a reason.</param>
@@ -37,14 +28,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     public HolderRegistry(HolderFiles files, FenceRequest fence, ILogger logger)
     {
         (_files, _fence, _logger, _evictions) = (files, fence, logger, new OwnedTasks(logger));
-        foreach (Holder holder in files.Load())
-        {
-            Enter(holder);
-            if (holder.Linger == TimeSpan.Zero && holder.Survivor is null)
-            {
-                Remove(holder);
-            }
-        }
+        _table = new HolderTable<Holder>(this, files.Load());
     }
 
     /// <summary>The clock of the holders' timeouts.</summary>
@@ -60,166 +44,56 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     /// <returns>False if the member's group does not wait for this node any more.</returns>
     public delegate Task<bool> FenceRequest(MemberId member, string reason, CancellationToken cancellation);
 
+    // Under the gate.
+    private TimeSpan Now => Time.GetElapsedTime(_startedAt ??= Time.GetTimestamp());
+
     /// <returns>Why it is refused; null if it is recorded.</returns>
-    public string? Add(Holder holder)
-    {
-        // Also keeps 0 and negative numbers, which name groups of processes, away from kill(2).
-        if (holder.Process.Id <= 0)
-        {
-            return $"{holder.Process.Id} is not a process id";
-        }
-
-        lock (_gate)
-        {
-            if (Find(holder.Member, holder.Key)?.Holder is { } before
-                && (before.Linger < holder.Linger || (before.Heir is null && holder.Heir is not null)))
-            {
-                return $"process {holder.Process.Id} is a holder with a shorter linger or without an heir; release it first";
-            }
-
-            if (Find(holder.Member, holder.Key) is { } known)
-            {
-                if (!known.IsEvicted)
-                {
-                    return null;
-                }
-
-                // A new entry and an empty file end its eviction.
-                holder = known.Holder;
-            }
-
-            int count = _members.GetValueOrDefault(holder.Member)?.Count ?? 0;
-            if (count % SweepEvery == 0 && Living(holder.Member).Length >= MaxPerMember)
-            {
-                return $"member {holder.Member.Value} has {MaxPerMember} holders already; release those that hold nothing";
-            }
-
-            try
-            {
-                _files.Write(holder);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return $"clusterd can't record process {holder.Process.Id} as a holder: {e.Message}; check its data folder";
-            }
-
-            Enter(holder);
-            return null;
-        }
-    }
+    public string? Add(Holder holder) => Locked(() => _table.Add(holder, Now));
 
     /// <summary>Records where to look whether a holder holds nothing. False if that would not show it now.</summary>
-    public bool TryMarkIdle(MemberId member, ProcessIdentity process, IdleMark mark)
-    {
-        bool isSet = HolderFiles.IsSet(mark);
-        lock (_gate)
-        {
-            return isSet && Find(member, new(process))?.Holder is { Heir: null, Linger.Ticks: 0 } holder
-                && _files.TryWriteMark(holder, mark);
-        }
-    }
+    public bool TryMarkIdle(MemberId member, ProcessIdentity process, IdleMark mark) =>
+        HolderFiles.IsSet(mark) && Locked(() =>
+            _table.Find(member, KeyOf(process)) is { Heir: null, Linger.Ticks: 0 } holder && _files.TryWriteMark(holder, mark));
 
     /// <summary>Starts the timeouts again that ran when the former daemon ended.</summary>
-    public void ResumeEvictions()
-    {
-        lock (_gate)
-        {
-            Array.ForEach([.. _members.Keys.SelectMany(EntriesOf).Where(entry => _files.IsEvicted(entry.Holder))], Evict);
-        }
-    }
+    public void ResumeEvictions() => Locked(() =>
+        Array.ForEach(Array.FindAll(_table.All, _files.IsEvicted), each => _table.TryEvict(each.Member, each.Key, user: 0)));
 
-    /// <summary>One with an heir is released only while it lives: afterwards its member can't know what it has left.</summary>
-    /// <returns>False if the holder is of another user's member.</returns>
+    /// <inheritdoc cref="HolderTable{THolder}.TryRelease"/>
     public bool TryRelease(MemberId member, ProcessIdentity process, uint user, MemberId origin = default) =>
-        TryChange(member, new(process, Origin: origin), user, entry =>
-        {
-            if (entry.Holder.Heir is null || !process.HasEnded())
-            {
-                Remove(entry.Holder);
-            }
-        });
+        Locked(() => _table.TryRelease(member, KeyOf(process, origin), user));
 
     /// <returns>False if the guard is of another user's member.</returns>
     public bool TryReleaseGuard(MemberId member, ProcessIdentity process, uint user) =>
-        TryChange(member, new(process, IsGuard: true), user, entry => Remove(entry.Holder));
+        Locked(() => _table.TryRelease(member, KeyOf(process) with { IsGuard = true }, user));
 
-    /// <summary>A process uses nothing of a former member any more: releases it from those that have taken that over.</summary>
-    public void ReleaseByOrigin(MemberId origin, ProcessIdentity process)
-    {
-        lock (_gate)
-        {
-            foreach (MemberId successor in origin.Value == 0 ? [] : _members.Keys.ToArray())
-            {
-                TryRelease(successor, process, user: 0, origin);
-            }
-        }
-    }
+    /// <inheritdoc cref="HolderTable{THolder}.ReleaseByOrigin"/>
+    public void ReleaseByOrigin(MemberId origin, ProcessIdentity process) =>
+        Locked(() => _table.ReleaseByOrigin(origin, Holder.KeyOf(process)));
 
-    /// <summary>An heir has ended what its holders have left: releases those that have ended, in that user's members.</summary>
-    public void ReleaseByHeir(ProcessIdentity heir, uint user)
-    {
-        lock (_gate)
-        {
-            Holder[] left = [.. _members.Keys.SelectMany(EntriesOf).Select(each => each.Holder).Where(each => each.Heir == heir)];
-            Array.ForEach(Array.FindAll(left, each => (user == 0 || user == each.User) && each.Process.HasEnded()), Remove);
-        }
-    }
+    /// <inheritdoc cref="HolderTable{THolder}.ReleaseByHeir"/>
+    public void ReleaseByHeir(ProcessIdentity heir, uint user) => Locked(() => _table.ReleaseByHeir(Holder.KeyOf(heir), user));
 
-    /// <summary>The node stops, so no successor can release a guard: those that have ended count no more.</summary>
-    public void DropGuards()
-    {
-        lock (_gate)
-        {
-            _dropsGuards = true;
-        }
-    }
+    /// <inheritdoc cref="HolderTable{THolder}.DropGuards"/>
+    public void DropGuards() => Locked(_table.DropGuards);
 
     /// <summary>A member's holders that have ended and started then. Their ids in a member's PID namespace are gone.</summary>
-    public ProcessIdentity[] FindEnded(MemberId member, ulong startTicks)
-    {
-        lock (_gate)
-        {
-            IEnumerable<ProcessIdentity> all = EntriesOf(member).Select(entry => entry.Holder.Process);
-            return [.. all.Where(process => process.StartTicks == startTicks && process.HasEnded())];
-        }
-    }
+    public ProcessIdentity[] FindEnded(MemberId member, ulong startTicks) =>
+        [.. Of(member).Select(holder => holder.Process).Where(process => process.StartTicks == startTicks && process.HasEnded())];
 
     /// <summary>A member's holders.</summary>
-    public Holder[] Of(MemberId member)
-    {
-        lock (_gate)
-        {
-            return [.. EntriesOf(member).Select(entry => entry.Holder)];
-        }
-    }
+    public Holder[] Of(MemberId member) => Locked(() => _table.Of(member));
 
     /// <summary>Whether a process is a holder of any member.</summary>
-    public bool Has(ProcessIdentity process)
-    {
-        lock (_gate)
-        {
-            return _members.Values.Any(entries => entries.Keys.Any(key => key.Process == process && !key.IsGuard));
-        }
-    }
+    public bool Has(ProcessIdentity process) =>
+        Array.Exists(Locked(() => _table.All), each => each.Process == process && !each.IsGuard);
 
-    /// <summary>Starts a holder's timeout.</summary>
-    /// <returns>False if the holder is of another user's member.</returns>
+    /// <inheritdoc cref="HolderTable{THolder}.TryEvict"/>
     public bool TryEvict(MemberId member, ProcessIdentity process, uint user, MemberId origin = default) =>
-        TryChange(member, new(process, Origin: origin), user, Evict);
+        Locked(() => _table.TryEvict(member, KeyOf(process, origin), user));
 
     /// <summary>The process ids of a member's holders that have not ended, in order.</summary>
-    public int[] Living(MemberId member)
-    {
-        lock (_gate)
-        {
-            foreach (Entry entry in EntriesOf(member).Where(IsOver))
-            {
-                Remove(entry.Holder);
-            }
-
-            return [.. EntriesOf(member).Select(entry => (entry.Holder.Survivor ?? entry.Holder.Process).Id).Distinct().Order()];
-        }
-    }
+    public int[] Living(MemberId member) => Locked(() => _table.Living(member, Now));
 
     /// <summary>The member itself is gone: starts the timeout of each of its holders, and waits until none is left.</summary>
     /// <param name="member">The member.</param>
@@ -227,16 +101,8 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     /// <param name="cancellation">Gives up.</param>
     public async Task WaitAsync(MemberId member, Func<int[], Task<bool>> remaining, CancellationToken cancellation)
     {
-        // The member clears a mark before it requests a lock, and grants nothing any more.
-        foreach (Holder idle in Of(member).Where(_files.IsIdle))
-        {
-            TryChange(member, idle.Key, user: 0, entry => Remove(entry.Holder));
-        }
-
-        lock (_gate)
-        {
-            Array.ForEach(EntriesOf(member), Evict);
-        }
+        Holder[] idle = Array.FindAll(Of(member), _files.IsIdle);
+        Locked(() => _table.MemberEnded(member, idle));
 
         (int[] logged, int[] told) = ([], []);
         for (int round = 0; Living(member) is { Length: > 0 } living; round++)
@@ -264,84 +130,65 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         _stop.Dispose();
     }
 
+    bool IHolderStore<Holder>.HasEnded(ProcessKey process) => new ProcessIdentity(process.Id, process.StartTicks).HasEnded();
+
+    string? IHolderStore<Holder>.TryWrite(Holder holder)
+    {
+        try
+        {
+            _files.Write(holder);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e.Message;
+        }
+    }
+
+    void IHolderStore<Holder>.Delete(Holder holder) => BestEffort.Change(() => _files.Delete(holder));
+
+    void IHolderStore<Holder>.StartTimeout(Holder holder, Func<bool> isLate)
+    {
+        if (!_stop.IsCancellationRequested)
+        {
+            _files.MarkEvicted(holder);
+            _evictions.Own(Task.Run(() => EnforceAsync(holder, isLate)));
+        }
+    }
+
     [LoggerMessage(1080, LogLevel.Warning, "Member {Member} is gone; its locks wait for processes {Ids} to release them or exit")]
     private static partial void LogWaits(ILogger logger, ulong member, string ids);
 
     [LoggerMessage(1081, LogLevel.Warning, "Process {Id} has not released the locks of member {Member}: {Action}")]
     private static partial void LogLate(ILogger logger, int id, ulong member, string action);
 
-    private bool TryChange(MemberId member, HolderKey key, uint user, Action<Entry> change)
+    private static HolderKey KeyOf(ProcessIdentity process, MemberId origin = default) =>
+        new(Holder.KeyOf(process), Origin: origin);
+
+    private T Locked<T>(Func<T> call)
     {
         lock (_gate)
         {
-            if (Find(member, key) is not { } entry)
-            {
-                return true;
-            }
-
-            if (user != 0 && user != entry.Holder.User)
-            {
-                return false;
-            }
-
-            change(entry);
-            return true;
+            return call();
         }
     }
 
-    // The linger counts from when this daemon first saw the end, which is never before the end itself.
-    private bool IsOver(Entry entry) => entry.Holder.Survivor is null
-        && ((_dropsGuards && entry.Holder.IsGuard)
-            || Time.GetElapsedTime(entry.SeenEndedAt ??= Time.GetTimestamp()) >= entry.Holder.Linger);
-
-    private Entry? Find(MemberId member, HolderKey key) => _members.GetValueOrDefault(member)?.GetValueOrDefault(key);
-
-    private Entry[] EntriesOf(MemberId member) => _members.TryGetValue(member, out var entries) ? [.. entries.Values] : [];
-
-    private void Enter(Holder holder)
+    private void Locked(Action call)
     {
-        _members.TryAdd(holder.Member, []);
-        _members[holder.Member][holder.Key] = new Entry(holder);
-    }
-
-    private void Remove(Holder holder)
-    {
-        Dictionary<HolderKey, Entry> entries = _members[holder.Member];
-        entries.Remove(holder.Key);
-        if (entries.Count == 0)
+        lock (_gate)
         {
-            _members.Remove(holder.Member);
-        }
-
-        // A file too many only makes the daemon's next start wait for that process.
-        BestEffort.Change(() => _files.Delete(holder));
-    }
-
-    private void Evict(Entry entry)
-    {
-        if (entry.Holder.Linger > TimeSpan.Zero)
-        {
-            return; // It stands for others, whose leases end by themselves.
-        }
-
-        if (!entry.IsEvicted && entry.Holder.Policy.Action != LateHolder.Wait && !_stop.IsCancellationRequested)
-        {
-            entry.IsEvicted = true;
-            _files.MarkEvicted(entry.Holder);
-            _evictions.Own(Task.Run(() => EnforceAsync(entry)));
+            call();
         }
     }
 
-    private async Task EnforceAsync(Entry entry)
+    private async Task EnforceAsync(Holder holder, Func<bool> isLate)
     {
-        Holder holder = entry.Holder;
         for (TimeSpan pause = holder.Policy.Timeout; ; pause = s_actAgain)
         {
             await RunningTime.DelayAsync(pause, Time, _stop.Token).ConfigureAwait(false);
             lock (_gate)
             {
-                // A process that let go and holds something again has another entry.
-                if (Find(holder.Member, holder.Key) != entry || holder.Survivor is null)
+                if (!isLate())
                 {
                     return;
                 }
@@ -363,14 +210,5 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
                 return;
             }
         }
-    }
-
-    private sealed class Entry(Holder holder)
-    {
-        public Holder Holder => holder;
-
-        public bool IsEvicted { get; set; }
-
-        public long? SeenEndedAt { get; set; }
     }
 }

@@ -26,7 +26,7 @@ public sealed class MemberLimitTests
             ["GraceMs"] = Read(typeof(MemberSession.Stay), "MaxGraceMs"),
             ["ReportedMembers"] = Read(typeof(MemberRequests), "MaxReported"),
             ["ReportTimeoutMs"] = Read(typeof(MemberWatch), "HungAfter"),
-            ["HoldersPerMember"] = Read(typeof(HolderRegistry), "MaxPerMember"),
+            ["HoldersPerMember"] = Read(typeof(HolderTable<Holder>), "MaxPerMember"),
         };
 
         Assert.Equal(code, Enum.GetNames<Limit>().ToDictionary(name => name, name => (int)Enum.Parse<Limit>(name)));
