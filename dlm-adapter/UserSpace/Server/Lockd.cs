@@ -24,8 +24,7 @@ public sealed class Lockd : IAsyncDisposable
     private GrpcServer? _grpc;
     private SessionListener? _sessions;
     private SessionReplay? _replay;
-    private Succession? _succession;
-    private GrantKeeper? _grants;
+    private Successions? _successions;
     private Func<bool>? _isForGood;
     private Task _loops = Task.CompletedTask;
     private int _disposed;
@@ -41,8 +40,8 @@ public sealed class Lockd : IAsyncDisposable
             membership,
             async (space, cancellation) =>
             {
-                await _succession!.WhenRecorded(space).WaitAsync(cancellation).ConfigureAwait(false);
-                return _succession.TakeOver(await JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false));
+                await _successions!.WhenEnded(space).WaitAsync(cancellation).ConfigureAwait(false);
+                return await JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false);
             },
             reason => _ended.TrySetResult(reason),
             _shares,
@@ -108,20 +107,19 @@ public sealed class Lockd : IAsyncDisposable
             ClientLimits limits = new(settings, lockd.CountLocks, lockd._shares, logger);
             limits.Pressure.Sessions = lockd._open;
             lockd._replay = new SessionReplay(membership, settings, lockd._open, logger);
-            lockd._grants = new GrantKeeper(membership, lockd._open, limits, lockd._replay, logger);
-            HolderReleases releases = new(membership, lockd._open, lockd._grants, logger);
-            lockd._succession = new Succession(membership, settings, lockd._spaces, lockd._replay, lockd._grants, logger);
+            SuccessionContext context = new(membership, settings, lockd._spaces, lockd._replay, logger, lockd._stop.Token);
+            lockd._successions = new Successions(context, lockd._open, limits);
+            HolderReleases releases = new(membership, lockd._open, lockd._successions, logger);
             Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
             lockd._sessions = new SessionListener(
                 settings.ClientSocket, settings.SocketMode, lockd._network.Loop!, reception, settings.FarewellTimeout, logger);
             RemoteAdmission remote = new(
                 name => lockd._spaces.SettingsOf(name).RequiredEvidence, name => lockd._spaces.Find(name)?.Host);
             lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits, logger).ConfigureAwait(false);
-            lockd._loops = Task.WhenAll(lockd._loops, lockd._succession.RunAsync(lockd._stop.Token));
-            lockd._grants.Start(lockd._spaces);
+            lockd._loops = Task.WhenAll(lockd._loops, lockd._successions.RunAsync());
 
             // A node that is being drained may join only where a former member has left holders, and those ask for it.
-            if (!(lockd._spaces.IsDraining && lockd._succession.AwaitsHolders))
+            if (!(lockd._spaces.IsDraining && lockd._successions.AwaitsHolders))
             {
                 await lockd._spaces.JoinNamedAsync(cancellation).ConfigureAwait(false);
             }
@@ -137,9 +135,9 @@ public sealed class Lockd : IAsyncDisposable
         }
         catch
         {
-            if (lockd._succession is { } succession && isForGood?.Invoke() != true)
+            if (lockd._successions is { } successions && isForGood?.Invoke() != true)
             {
-                await succession.HandOverAsync().ConfigureAwait(false); // What it has taken over stays for the next attempt.
+                await successions.HandOverAsync().ConfigureAwait(false); // What it has taken over stays for the next attempt.
             }
 
             await lockd.DisposeAsync().ConfigureAwait(false);
@@ -155,7 +153,7 @@ public sealed class Lockd : IAsyncDisposable
     /// <see cref="LockdSettings.ReplayWindow"/> for the next lockd at the same path, which also gets the orphans. Takes about
     /// <see cref="LockdSettings.FarewellTimeout"/> at most.
     /// </summary>
-    public Task HandOverAsync() => _succession!.HandOverAsync();
+    public Task HandOverAsync() => _successions!.HandOverAsync();
 
     /// <summary>
     /// Leaves in order: the clients are told that what they hold is lost, and have <see cref="LockdSettings.FarewellTimeout"/> to finish; then the spaces
@@ -171,7 +169,7 @@ public sealed class Lockd : IAsyncDisposable
 
         if (Drained.IsCompleted || (_isForGood?.Invoke() ?? !Ended.IsCompleted))
         {
-            _succession?.EndForGood();
+            _successions?.EndForGood();
         }
 
         await _stop.CancelAsync().ConfigureAwait(false);
@@ -187,9 +185,8 @@ public sealed class Lockd : IAsyncDisposable
         }
 
         TimeSpan patience = _settings.LingerTimeout > ReleaseTimeout ? _settings.LingerTimeout : ReleaseTimeout;
-        Task finished = _succession?.FinishAsync(patience) ?? Task.CompletedTask;
-        await (_succession?.Recorded ?? Task.CompletedTask)
-            .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task finished = _successions?.FinishAsync(patience) ?? Task.CompletedTask;
+        await finished.WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_settings.LingerTimeout > TimeSpan.Zero && _spaces.All(space => space.Holders.IsTracking)
             && !await UntilUnusedAsync(_settings.FarewellTimeout).ConfigureAwait(false))
         {
@@ -198,7 +195,7 @@ public sealed class Lockd : IAsyncDisposable
             await UntilUnusedAsync(_settings.LingerTimeout).ConfigureAwait(false);
         }
 
-        _grants?.StopAfter(_settings.FarewellTimeout);
+        _successions?.StopAfter(_settings.FarewellTimeout);
         Task grpc = _grpc?.DisposeAsync().AsTask() ?? Task.CompletedTask;
         if (_sessions is not null)
         {
@@ -206,11 +203,9 @@ public sealed class Lockd : IAsyncDisposable
         }
 
         await grpc.ConfigureAwait(false);
-        await (_grants?.StopAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await (_successions?.StopAsync(ReleaseTimeout) ?? Task.CompletedTask).ConfigureAwait(false);
         await finished.ConfigureAwait(false);
-        await Task.WhenAll(_spaces.Select(space => space.Holders.RetryReleases()))
-            .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _grants?.Dispose();
+        _successions?.Dispose();
         foreach (LockSpaceHost space in Hosts)
         {
             await space.DisposeAsync().ConfigureAwait(false);
@@ -251,7 +246,7 @@ public sealed class Lockd : IAsyncDisposable
     {
         try
         {
-            await new Departure(membership, _spaces, _open, _succession!, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
+            await new Departure(membership, _spaces, _open, _successions!, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
             _drained.TrySetResult();
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -307,15 +302,10 @@ public sealed class Lockd : IAsyncDisposable
         host.Inspector.DescribeUsers = () => _open.Describe(host);
         host.Inspector.EndSessions = order => _open.End(host, order, _logger);
         Log.Serving(_logger, space, host.Id.Value, host.Endpoint, settings.ClientSocket);
-        HolderTickets holders = new(membership, host.GroupMembership, _logger, host.Loss.Token)
-        {
-            Record = _grants!.Continue(host),
-            Marks = new IdleMarks(settings.ClientSocket, space, host.Id, _logger),
-        };
-        return new ServedSpace(host, holders)
+        return _successions!.TakeOver(host, holders => new ServedSpace(host, holders)
         {
             Settings = rules,
             Notices = NoticeWatch.Start(host, rules.NoticeTimeout, _logger),
-        };
+        });
     }
 }

@@ -1,42 +1,46 @@
-using Cluster.Client;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.Tests.Support;
 using Cluster.Locks.UserSpace.Server;
-using Holder = Cluster.Client.HolderProcess;
 
 namespace Cluster.Locks.UserSpace.Tests;
 
 /// <summary>The order of lockd's calls to the daemon about one process.</summary>
 public sealed class HolderTicketsTests
 {
+    private static readonly Registration s_name = new(new(7), new(50, 1));
+
+    private readonly Queue<SuccessionEffect> _effects = [];
+    private readonly Registrations _tickets;
+
+    public HolderTicketsTests() => _tickets = new Registrations(_effects, SuccessionMutations.None);
+
     [Fact]
-    public async Task A_process_is_marked_only_while_all_its_sessions_are_idle_and_registers_once()
+    public void A_process_is_marked_only_while_all_its_sessions_are_idle_and_registers_once()
     {
         using TemporaryFolder folder = new();
-        ScriptedCluster cluster = new();
-        await using HolderDaemon daemon = new(cluster.Connect(cluster.AddNode("n1"))) { TakesMarks = true };
-        IGroupMembership group = await daemon.JoinGroupAsync(new GroupJoinOptions("s", "127.0.0.1:1"), CancellationToken.None);
-        HolderTickets tickets = new(daemon, group, new CapturingLogger(), CancellationToken.None)
-        {
-            Marks = new IdleMarks(folder["lockd.sock"], "s", group.Id, new CapturingLogger()),
-        };
-        HolderTicket first = tickets.Take(new Holder(50, 1));
+        IdleMarks marks = new(folder["lockd.sock"], "s", s_name.Member, new CapturingLogger());
+        MappedMark mark = new(marks, marks.TryAdd()!);
+        HolderTicket first = _tickets.Take(s_name);
+        AnswerOnly(HolderCall.Register);
 
-        Assert.Equal((true, true), (tickets.TryKeepIdle(first), IsSet()));
-        HolderTicket second = tickets.Take(first.Process);
+        Assert.Equal((true, true), (_tickets.TryKeepIdle(first, () => mark), IsSet()));
+        AnswerOnly(HolderCall.NameMark);
+        HolderTicket second = _tickets.Take(s_name);
         Assert.False(IsSet());
-        Assert.Equal((true, false), (tickets.TryKeepIdle(first), IsSet()));
-        Assert.Equal((true, true), (tickets.TryKeepIdle(second), IsSet()));
-        tickets.Wake(first);
+        Assert.Equal((true, false), (_tickets.TryKeepIdle(first, () => mark), IsSet()));
+        Assert.Equal((true, true), (_tickets.TryKeepIdle(second, () => mark), IsSet()));
+        _tickets.Wake(first);
         Assert.False(IsSet());
-        tickets.Return(second);
+        _tickets.Return(second);
         Assert.False(IsSet());
-        tickets.Return(first);
-        Assert.Equal(("add release", false), (daemon.Calls, File.Exists(daemon.Mark!.Path)));
+        _tickets.Return(first);
+        AnswerOnly(HolderCall.Release);
+        Assert.False(File.Exists(mark.Mark.Path));
 
         bool IsSet()
         {
-            using BinaryReader file = new(BoundedFile.Open(daemon.Mark!.Path, new FileLimit("marks", 4096)));
-            return file.ReadUInt64() == daemon.Mark.Stamp;
+            using BinaryReader file = new(BoundedFile.Open(mark.Mark.Path, new FileLimit("marks", 4096)));
+            return file.ReadUInt64() == mark.Mark.Stamp;
         }
     }
 
@@ -59,24 +63,25 @@ public sealed class HolderTicketsTests
 
     // The client library sends an unanswered release again on a new connection, where it would undo the registration.
     [Fact]
-    public async Task A_process_is_registered_again_only_after_its_release_is_answered()
+    public void A_process_is_registered_again_only_after_its_release_is_answered()
     {
-        ScriptedCluster cluster = new();
-        await using HolderDaemon daemon = new(cluster.Connect(cluster.AddNode("n1")));
-        IGroupMembership group = await daemon.JoinGroupAsync(new GroupJoinOptions("s", "127.0.0.1:1"), CancellationToken.None);
-        HolderTickets tickets = new(daemon, group, new CapturingLogger(), CancellationToken.None);
-        Holder process = new(50, 1);
-        HolderTicket first = tickets.Take(process);
-        Assert.Null(await Eventually.Ends(first.Registration, "the first registration"));
-        TaskCompletionSource released = new();
-        daemon.Releasing = released.Task;
-        tickets.Return(first);
+        HolderTicket first = _tickets.Take(s_name);
+        AnswerOnly(HolderCall.Register);
+        _tickets.Return(first);
 
-        HolderTicket second = tickets.Take(process);
+        HolderTicket second = _tickets.Take(s_name);
 
-        Assert.Equal(("add release", false), (daemon.Calls, second.Registration.IsCompleted));
-        released.SetResult();
-        Assert.Null(await Eventually.Ends(second.Registration, "the second registration"));
-        Assert.Equal(("add release add", 1), (daemon.Calls, daemon.Holders));
+        AnswerOnly(HolderCall.Release);
+        Assert.False(second.IsAnswered);
+        AnswerOnly(HolderCall.Register);
+        Assert.Equal((true, 0), (second.IsRegistered, _effects.Count));
+    }
+
+    private void AnswerOnly(HolderCall kind)
+    {
+        SuccessionEffect.Call call = Assert.IsType<SuccessionEffect.Call>(Assert.Single(_effects));
+        Assert.Equal((kind, s_name), (call.Kind, call.Name));
+        _effects.Clear();
+        _tickets.Answered(call, problem: null);
     }
 }

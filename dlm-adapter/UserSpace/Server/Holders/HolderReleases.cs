@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
 
-/// <summary>Answers a process which reports that it has stopped using the locks of sessions that it has lost.</summary>
-internal sealed class HolderReleases(IMembershipClient membership, OpenSessions sessions, GrantKeeper grants, ILogger logger)
+/// <summary>Carries out a <see cref="HolderReport"/>, which names no lock space.</summary>
+internal sealed class HolderReleases(IMembershipClient membership, OpenSessions sessions, Successions successions, ILogger logger)
 {
     /// <summary>Null when the process need not report again; else why it must.</summary>
     /// <param name="client">The sender, as the kernel names it: no process can release another.</param>
@@ -16,14 +16,19 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
     /// <param name="stop">Signalled when this lockd stops.</param>
     public async Task<string?> HandleAsync(ClientProcess client, ReleaseHolder request, ServedSpace? own, CancellationToken stop)
     {
+        HolderReport report = new(SpaceRecord.ToRecorded(client.Holder), new MemberId(request.Member))
+        {
+            Sessions = request.Sessions.ToHashSet(),
+            Key = request.Key,
+            IsLast = request.IsLast,
+            IsOnOwnMember = own is not null,
+        };
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        deadline.CancelAfter(HolderTickets.DaemonTimeout);
+        deadline.CancelAfter(HolderCalls.DaemonTimeout);
         try
         {
-            string? problem = await CloseSessionsAsync(client, request, own, deadline.Token).ConfigureAwait(false);
-            return problem is null && own is null && request is not { Member: 0, Key: not 0 }
-                ? await ReleaseFromFormerMemberAsync(client, request, deadline.Token).ConfigureAwait(false)
-                : problem;
+            return await CloseSessionsAsync(client, report, own, deadline.Token).ConfigureAwait(false)
+                ?? await ConcludeAsync(client, report, deadline.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperationCanceledException or MembershipException or ObjectDisposedException)
         {
@@ -31,34 +36,25 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
         }
     }
 
-    private async Task<string?> ReleaseFromFormerMemberAsync(ClientProcess client, ReleaseHolder request, CancellationToken stop)
+    private async Task<string?> ConcludeAsync(ClientProcess client, HolderReport report, CancellationToken stop)
     {
-        // Without a record of the former lockd's sessions, only the process knows whether this was its last.
-        if (!request.IsLast)
+        ReportVerdict verdict = successions.Judge(report);
+        if (verdict == ReportVerdict.Release)
         {
-            return request is { Member: not 0, Sessions.Count: > 0 } && grants.Knows(new MemberId(request.Member))
-                ? null
-                : "other sessions of this process may still use locks of that member";
+            await membership.ReleaseHolderAsync(report.Member, client.Holder, stop).ConfigureAwait(false);
+            Log.FormerHolderReleased(logger, client.Identity.Id, report.Member.Value);
         }
 
-        if (grants.ProtectsUncounted(new MemberId(request.Member), client.Holder))
-        {
-            return null; // The keeper releases it when those sessions are restored or have ended.
-        }
-
-        await membership.ReleaseHolderAsync(new MemberId(request.Member), client.Holder, stop).ConfigureAwait(false);
-        Log.FormerHolderReleased(logger, client.Identity.Id, request.Member);
-        return null;
+        return verdict == ReportVerdict.Repeat ? "other sessions of this process may still use locks of that member" : null;
     }
 
     private async Task<string?> CloseSessionsAsync(
-        ClientProcess client, ReleaseHolder request, ServedSpace? own, CancellationToken stop)
+        ClientProcess client, HolderReport report, ServedSpace? own, CancellationToken stop)
     {
-        HashSet<ulong> numbers = [.. request.Sessions];
-        grants.EndUnplaced(each => SpaceRecord.IdentityOf(each.Process) == client.Identity && IsNamed(each.Name, each.Key));
+        successions.Report(report);
         Session[] named = Array.FindAll(sessions.All(), session => session.Client == client
-            ? IsNamed(session.Name, session.Key) || (session.NameInDoubt is { } former && IsNamed(former, session.Key))
-            : request is { Member: 0, Key: 0 } && session.IsInDoubt
+            ? report.Names(session.Name, session.Key) || (session.NameInDoubt is { } former && report.Names(former, session.Key))
+            : report is { Member.Value: 0, Key: 0 } && session.IsInDoubt
                 && session.Heir == client.Identity && session.Process.HasEnded());
         foreach (Session session in named)
         {
@@ -69,9 +65,5 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
         return (own?.Holders ?? named.FirstOrDefault()?.Holders) is { } holders
             ? await holders.WhenSettled(named.FirstOrDefault()?.Holder ?? client.Holder).WaitAsync(stop).ConfigureAwait(false)
             : null;
-
-        bool IsNamed(SessionName name, ulong key) => (key != 0 && key == request.Key)
-            || (name.Member.Value == request.Member
-                && (numbers.Contains(name.Number) || (request.IsLast && own is null && key == 0)));
     }
 }

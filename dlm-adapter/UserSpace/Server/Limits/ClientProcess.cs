@@ -24,10 +24,9 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
     /// <summary>From the Hello of its sessions. Guarded by <see cref="ClientLimits"/>; changes only while it has none.</summary>
     public ulong HeirStartTicks { get; set; }
 
-    /// <summary>lockd itself is the holder for clients off the node, whose leases may outlast it.</summary>
     public HolderProcess Holder => new(Identity.Id, Identity.StartTicks)
     {
-        Linger = Identity.Id == Environment.ProcessId ? Leases.RemoteLease.MaxLength : TimeSpan.Zero,
+        Linger = LingerOf(Identity.Id),
         HeirStartTicks = HeirStartTicks,
     };
 
@@ -42,6 +41,10 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
 
     /// <summary>Locks held and requests that wait.</summary>
     public int Locks => Volatile.Read(ref _locks);
+
+    /// <summary>lockd itself is the holder for clients off the node, whose leases may outlast it.</summary>
+    public static TimeSpan LingerOf(int process) =>
+        process == Environment.ProcessId ? Leases.RemoteLease.MaxLength : TimeSpan.Zero;
 
     /// <summary>Whether a signal, a debugger or its cgroup has stopped it.</summary>
     public bool IsPaused() =>

@@ -8,7 +8,7 @@ namespace Cluster.Locks.UserSpace.Server;
 /// nobody holds anything, and no holder of a former lockd can come any more.
 /// </summary>
 internal sealed class Departure(
-    IMembershipClient membership, ServedSpaces spaces, OpenSessions sessions, Succession succession, ILogger logger)
+    IMembershipClient membership, ServedSpaces spaces, OpenSessions sessions, Successions successions, ILogger logger)
 {
     /// <summary>What clients are told.</summary>
     public const string Reason = "this node is being drained, so its lockd is shutting down; take locks on another node, or here after lockd restarts";
@@ -56,7 +56,7 @@ internal sealed class Departure(
                 }
             }
 
-            if (!succession.AwaitsHolders
+            if (!successions.AwaitsHolders
                 && sessions.TryClose(() => spaces.All(space => space.Host.Inspector.GetOrphans().Count == 0)))
             {
                 await Task.Delay(Pause, stop).ConfigureAwait(false); // The last releases, and the value blocks with them, are still on their way to the masters.

@@ -3,6 +3,7 @@ using Cluster.Client.Processes;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Membership;
 
 namespace Cluster.Locks.UserSpace.Server;
 
@@ -11,6 +12,7 @@ internal sealed partial class Session
 {
     private volatile bool _isInDoubt; // changes under the space's gate
     private LostLocks? _lost;
+    private MemberId _origin;
 
     // The questions of glimpses that came between the recovery and the replay, or during a replay.
     private List<ServerMessage>? _unasked;
@@ -32,13 +34,8 @@ internal sealed partial class Session
         }
     }
 
-    /// <summary>
-    /// How its process is registered for it. A client in doubt does not know this member: its report on this one must not
-    /// release the session (S3), and its report on the one that it knows must.
-    /// </summary>
-    public HolderProcess Holder => Space.GroupMembership.TracksOrigins && NameInDoubt is { } known
-        ? client.Holder with { Origin = known.Member }
-        : client.Holder;
+    /// <summary>How its process is registered for it; see <see cref="Succession.Protect"/>.</summary>
+    public HolderProcess Holder => client.Holder with { Origin = _origin };
 
     /// <summary>From the Hello.</summary>
     public ulong Key { get; init; }
@@ -85,8 +82,9 @@ internal sealed partial class Session
     /// <summary>Registers the process of a restored session. Null, or why that failed.</summary>
     public async Task<string?> ProtectAsync()
     {
-        HolderTicket ticket = Holders.Take(Holder, isRecorded: true);
-        if (await ticket.Registration.ConfigureAwait(false) is { } problem)
+        HolderTicket ticket = await Holders.ProtectAsync(Record!.Entry, client.Holder).ConfigureAwait(false);
+        _origin = ticket.Name.Process.Origin;
+        if (ticket.Problem is { } problem)
         {
             Holders.Return(ticket);
             return problem;
@@ -95,7 +93,6 @@ internal sealed partial class Session
         lock (Space.Gate)
         {
             _ticket = ticket;
-            Record!.Protect(this);
             return null;
         }
     }
@@ -179,7 +176,7 @@ internal sealed partial class Session
             Holders.Return(inDoubt);
         }
 
-        (_isInDoubt, _ticket) = (false, ticket);
+        (_isInDoubt, _ticket, _origin) = (false, ticket, MemberId.None);
     }
 
     // Under the gate, before that. It may be repeated, and what it changes is right even if the replay is refused.

@@ -79,8 +79,7 @@ internal sealed partial class Session
                 break;
             }
 
-            HolderTicket ticket = Holders.Take(Client.Holder, isRecorded: Record is not null);
-            await ticket.Registration.ConfigureAwait(false);
+            HolderTicket ticket = await Holders.TakeAsync(Client.Holder, isRecorded: Record is not null).ConfigureAwait(false);
             await Space.GateQueue.WhenFreeAsync().ConfigureAwait(false);
             lock (Space.Gate)
             {
@@ -106,7 +105,7 @@ internal sealed partial class Session
                 return false;
             }
 
-            if (ticket.Registration.Result is { } problem)
+            if (ticket.Problem is { } problem)
             {
                 // Until the ticket is returned as idle, so that requests in a row do not each wait for the daemon.
                 string text = $"process {Process.Id} was not registered as a holder: {problem}";

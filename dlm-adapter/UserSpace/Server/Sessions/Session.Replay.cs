@@ -37,8 +37,8 @@ internal sealed partial class Session
 
         if (restored.Length > 0 || _isInDoubt)
         {
-            ticket = Holders.Take(Client.Holder, isRecorded: Record is not null);
-            if (await ticket.Registration.ConfigureAwait(false) is { } problem)
+            ticket = await Holders.TakeAsync(Client.Holder, isRecorded: Record is not null).ConfigureAwait(false);
+            if (ticket.Problem is { } problem)
             {
                 Holders.Return(ticket);
                 return new Refused { Reason = problem };
@@ -124,9 +124,9 @@ internal sealed partial class Session
 
     private string? Restore(ReplayedLock[] restored)
     {
-        if (restored.Length > 0 && !Space.Replay.TakesReplays)
+        if (restored.Length > 0 && Replay!.RefusalNow(Former!.Member) is { } refusal)
         {
-            return $"lock space '{Space.Name}' has recovered without these locks";
+            return refusal;
         }
 
         foreach (ReplayedLock each in restored)

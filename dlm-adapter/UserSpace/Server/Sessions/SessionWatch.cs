@@ -70,7 +70,6 @@ internal sealed class SessionWatch(
         {
             space.Host.MayBeSetAside = allSurvive;
             space.Record?.Change(static grants => grants.Trim());
-            _ = space.Holders.RetryReleases();
         }
 
         if (_memory.Next(spaces.Sum(space => space.Host.Core.EntryCount)) is { } due)

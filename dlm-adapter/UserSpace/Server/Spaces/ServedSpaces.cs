@@ -395,7 +395,7 @@ internal sealed class ServedSpaces(
                     _marks.Set(entry.Name, isJoined: false);
                 }
 
-                await space.Holders.RetryReleases().ConfigureAwait(false);
+                await space.Holders.FlushAsync().ConfigureAwait(false);
                 await space.Host.DisposeAsync().ConfigureAwait(false);
                 _marks.NoteLeft(entry.Name);
             },

@@ -23,8 +23,7 @@ internal sealed class RestoredSessions(
     /// <summary>Restores what can be. The other sessions stay unplaced, and the daemon waits for their processes.</summary>
     /// <param name="space">A member that no client has used yet.</param>
     /// <param name="record">Its record.</param>
-    /// <param name="onProtected">Called when a process may be released from a former member.</param>
-    public void Restore(ServedSpace space, SpaceRecord record, Action onProtected)
+    public void Restore(ServedSpace space, SpaceRecord record)
     {
         SpaceReplay terms = replay.TermsOf(space);
         foreach (RecordedSession entry in record.Unplaced)
@@ -50,7 +49,7 @@ internal sealed class RestoredSessions(
                 session.AllowResume(terms, former: null);
             }
 
-            if ((terms.RefusalOf(entry.Protector.Value) ?? Place(session, record, entry, terms)) is { } refusal)
+            if (Place(session, record, entry, terms) is { } refusal)
             {
                 ReplayLog.NotRestored(logger, process.Id, record.Name, refusal);
                 limits.CloseSession(client);
@@ -60,7 +59,7 @@ internal sealed class RestoredSessions(
             ReplayLog.InDoubt(logger, session.Locks, process.Id, record.Name, session.Number);
             sessions.TryAdd(session);
             session.NoteLoss(record.Grace);
-            _running.Add(Task.Run(() => RunAsync(session, terms, onProtected), CancellationToken.None));
+            _running.Add(Task.Run(() => RunAsync(session, terms), CancellationToken.None));
         }
     }
 
@@ -68,9 +67,9 @@ internal sealed class RestoredSessions(
     {
         lock (session.Space.Gate)
         {
-            if (!session.Space.Replay.TakesReplays)
+            if (terms.RefusalNow(entry.Protector.Value) is { } refusal)
             {
-                return session.Space.Loss.Reason ?? "the lock space has recovered without them";
+                return session.Space.Loss.Reason ?? refusal;
             }
 
             session.Restore(record, entry, terms.Recovered);
@@ -83,7 +82,7 @@ internal sealed class RestoredSessions(
         }
     }
 
-    private async Task RunAsync(Session session, SpaceReplay terms, Action onProtected)
+    private async Task RunAsync(Session session, SpaceReplay terms)
     {
         try
         {
@@ -97,7 +96,6 @@ internal sealed class RestoredSessions(
                 }
             }
 
-            onProtected();
             await new SessionRunner(sessions, limits, replay, logger, stop).RunRestoredAsync(session).ConfigureAwait(false);
             if (session.Space.Replay.IsReplayRejected)
             {

@@ -73,9 +73,6 @@ internal sealed class SessionRecord(SpaceRecord record, RecordedSession entry)
         grants.Save(entry);
     });
 
-    /// <inheritdoc cref="GrantRecord.Protect"/>
-    public void Protect(Session session) => record.Change(grants => grants.Protect(entry, session.Space.Id));
-
     /// <inheritdoc cref="GrantRecord.End"/>
     public void End()
     {

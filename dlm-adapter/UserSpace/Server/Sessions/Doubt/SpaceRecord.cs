@@ -1,31 +1,21 @@
 using Cluster.Client;
 using Cluster.Client.Processes;
 using Cluster.Locks.Hosting;
-using Cluster.Membership;
 
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>The <see cref="GrantRecord"/> of one lock space, in its file.</summary>
-internal sealed class SpaceRecord(string name, GrantFile file, GrantRecord grants)
+internal sealed class SpaceRecord(string name, GrantFile file, GrantRecord grants, Lock gate)
 {
     public string Name => name;
 
-    /// <summary>Guards <see cref="Grants"/> and its sessions. No other lock is taken under it.</summary>
-    public Lock Gate { get; } = new();
+    /// <summary>Guards <see cref="Grants"/> and its sessions. It is the gate of the <see cref="SuccessionHost"/>.</summary>
+    public Lock Gate { get; } = gate;
 
     public GrantRecord Grants => grants;
 
     /// <summary>Ends when the former lockd's clients have had their time to stop; see <see cref="LostLocks"/>.</summary>
     public required Task Grace { get; init; }
-
-    /// <summary>The member that continues it; null before the join.</summary>
-    public LockSpaceHost? Host { get; set; }
-
-    /// <summary>The latest attempt to join for the sake of its sessions.</summary>
-    public Task Joining { get; set; } = Task.CompletedTask;
-
-    /// <summary>Why that failed, as it was logged last.</summary>
-    public string? Refusal { get; set; }
 
     public RecordedSession[] Unplaced => Read(static each => each.Unplaced.ToArray());
 
@@ -33,9 +23,6 @@ internal sealed class SpaceRecord(string name, GrantFile file, GrantRecord grant
         new(holder.Id, holder.StartTicks, holder.HeirStartTicks, holder.Origin);
 
     public static ProcessIdentity IdentityOf(RecordedProcess process) => new(process.Id, process.StartTicks);
-
-    public int AddRegistration(MemberId member, HolderProcess holder) =>
-        Read(each => each.AddRegistration(member, ToRecorded(holder)));
 
     public void Erase(int slot)
     {

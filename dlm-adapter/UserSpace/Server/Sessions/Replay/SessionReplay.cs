@@ -37,13 +37,14 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
     public bool IsHandingOver => _restarting is not null;
 
     /// <summary>
-    /// Null where no session is resumed. A client without a connection does not learn of a lost lease, so its locks must be
-    /// protected by its registration as a holder, and by a fence if its node fails.
+    /// Whether a member's sessions can be resumed. A client without a connection does not learn of a lost lease, so its locks
+    /// must be protected by its registration as a holder, and by a fence if its node fails.
     /// </summary>
-    public SpaceReplay? For(ServedSpace space) =>
-        settings.ReplayWindow > TimeSpan.Zero && space.Holders.IsTracking && !space.Host.AcceptsExpiredLease
-            ? TermsOf(space)
-            : null;
+    public bool IsOffered(LockSpaceHost member) =>
+        settings.ReplayWindow > TimeSpan.Zero && member.GroupMembership.TracksHolders && !member.AcceptsExpiredLease;
+
+    /// <summary>Null where no session is resumed.</summary>
+    public SpaceReplay? For(ServedSpace space) => IsOffered(space.Host) ? TermsOf(space) : null;
 
     /// <summary>Recorded locks are restored also where no session is resumed.</summary>
     public SpaceReplay TermsOf(ServedSpace space)

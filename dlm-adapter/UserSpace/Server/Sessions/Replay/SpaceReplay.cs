@@ -43,26 +43,16 @@ internal sealed class SpaceReplay
     /// <summary>Called under the space's gate when <see cref="IsBarred"/> has changed.</summary>
     public Action? BarChanged { get; set; }
 
-    /// <summary>Null, or why nothing of a former member can be restored.</summary>
-    public string? RefusalOf(ulong former)
-    {
-        if (_isBarred)
-        {
-            return $"lock space '{_host.Name}' has a member of an older release; upgrade all its members";
-        }
+    /// <summary>Null, or why nothing of a former member can be restored. Under the space's gate.</summary>
+    public string? RefusalNow(ulong former) => RefusalOf(former, _host.Replay.TakesReplays);
 
-        // Both are log indexes. Fencing ends a member without waiting for its holders, and a fabric fence lets them live.
-        MembershipSnapshot now = _membership.Current;
-        return former < now.Find(now.Self)?.Incarnation.Value ? "this node has been down since the locks were granted" : null;
-    }
-
-    /// <summary>Null, or why held locks of a former member can't be restored.</summary>
+    /// <summary>Null, or why held locks of a former member can never be restored. <see cref="RefusalNow"/> follows.</summary>
     /// <param name="former">That member.</param>
     /// <param name="top">The session's <see cref="LockSeals.PlaceOf(Cluster.Client.Processes.ProcessIdentity, string)"/>.</param>
     /// <param name="held">The locks, parents first.</param>
     public string? RefusalOf(ulong former, ulong top, IEnumerable<ReplayedLock> held)
     {
-        if (RefusalOf(former) is { } reason)
+        if (RefusalOf(former, takesReplays: true) is { } reason)
         {
             return reason;
         }
@@ -101,6 +91,9 @@ internal sealed class SpaceReplay
             }
         }
     }
+
+    private string? RefusalOf(ulong former, bool takesReplays) =>
+        SuccessionContext.FactsOf(_membership.Current).RefusalToRestore(_host.Name, new(former), _isBarred, takesReplays);
 
     private void OnRecovered(bool allCanReplay)
     {
