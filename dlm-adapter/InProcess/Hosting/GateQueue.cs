@@ -18,11 +18,12 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
     private readonly ConcurrentQueue<Action> _queued = new();
     private readonly ConcurrentQueue<Action> _calls = new();
     private int _unfinished;
+    private TaskCompletionSource? _resumed;
 
     public bool IsEmpty => Volatile.Read(ref _unfinished) == 0;
 
     /// <summary>Between two slices, outside the gate. A thread that enters again at once overtakes those that wait.</summary>
-    public static void LetOthersIn() => Thread.Sleep(1);
+    private static void LetOthersIn() => Thread.Sleep(1);
 
     /// <summary>Enters the gate unless it is busy, perhaps ahead of the queue. Waits only while nothing is queued.</summary>
     public bool TryEnter() => gate.TryEnter(IsEmpty ? GateTimeoutMs : 0);
@@ -100,6 +101,18 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
 
         gate.Exit();
         return Task.CompletedTask;
+    }
+
+    /// <summary>
+    /// Under the gate, for a job that pauses while the core keeps operations back. Ends with <see cref="Resume"/>.
+    /// </summary>
+    public Task WhenResumed() => (_resumed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    /// <summary>Under the gate: a recovery has ended, the lease was renewed, or a pause may be over for another reason.</summary>
+    public void Resume()
+    {
+        _resumed?.SetResult();
+        _resumed = null;
     }
 
     void IThreadPoolWorkItem.Execute()

@@ -130,6 +130,7 @@ internal sealed partial class LockSpaceHost
             }
 
             Port.Close();
+            GateQueue.Resume();
             _duties.LeaveIfUnused();
         }
 
@@ -149,6 +150,7 @@ internal sealed partial class LockSpaceHost
             {
                 _leaseGiven = deadline;
                 Core.SetLease(deadline, now);
+                GateQueue.Resume();
             }
 
             return true;
@@ -198,6 +200,7 @@ internal sealed partial class LockSpaceHost
             Users.Counters.Recoveries++;
             _duties.Acknowledge(generation);
             Replay.NotifyRecovered();
+            GateQueue.Resume();
         }
 
         if (!_receiver.IsReceiving)

@@ -21,7 +21,4 @@ internal sealed record ServedSpace(LockSpaceHost Host, HolderTickets Holders)
 
     /// <summary>Set before a member that holds nothing leaves.</summary>
     public bool IsLeftUnused { get; set; }
-
-    /// <summary>Only one <see cref="ReleasePause"/> at a time may occupy a thread of the pool, which a recovery needs.</summary>
-    public Lock PauseTurn { get; } = new();
 }

@@ -192,7 +192,7 @@ public sealed class BigHolderTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Its_releases_do_not_pause_if_it_was_evicted_or_another_session_pauses(bool isEvicted)
+    public async Task Its_releases_pause_beside_those_of_another_session_but_not_if_it_was_evicted(bool isEvicted)
     {
         await using TrackedNode node = await TrackedNode.StartAsync();
         await LockManyAsync(await node.Others[0].ConnectAsync(), LockMode.NL);
@@ -214,7 +214,8 @@ public sealed class BigHolderTests : IAsyncDisposable
             Assert.True(SpinWait.SpinUntil(() => host.Core.KeptOperations >= holders.Length * LockSpaceHost.SliceSize, 30_000));
 
             // A pause lasts 5 s.
-            Assert.True(SpinWait.SpinUntil(() => host.Core.KeptOperations > 3 * LockSpaceHost.SliceSize, 4000));
+            int waitMs = isEvicted ? 4000 : 300;
+            Assert.Equal(isEvicted, SpinWait.SpinUntil(() => host.Core.KeptOperations > 3 * LockSpaceHost.SliceSize, waitMs));
         }
 
         await Eventually.Ends(closed, "the close");

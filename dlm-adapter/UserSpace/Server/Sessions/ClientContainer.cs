@@ -47,11 +47,11 @@ internal sealed class ClientContainer(ProcessIdentity init)
 
     /// <summary>Runs <paramref name="close"/>, and releases the orphans that it leaves once the namespace has ended.</summary>
     /// <returns>False if there are none, or they were adopted or purged first, or the member has ended.</returns>
-    public async Task<bool> ReleaseOrphansAsync(Session session, Action close)
+    public async Task<bool> ReleaseOrphansAsync(Session session, Func<Task> close)
     {
         LockSpaceHost space = session.Space;
         HostedOrphan[] older = OrphansOf(session);
-        close();
+        await close().ConfigureAwait(false);
         HostedOrphan[] left = [.. OrphansOf(session).Except(older)];
         while (true)
         {

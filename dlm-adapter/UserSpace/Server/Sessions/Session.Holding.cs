@@ -51,6 +51,7 @@ internal sealed partial class Session
             {
                 _hasHolderTimeout = true;
                 Holders.Evict(ticket);
+                Space.GateQueue.Resume(); // Its releases pause no longer.
             }
         }
     }

@@ -80,10 +80,10 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
 
     /// <summary>The client acts on nothing any more: others may have what it held, unless it was to outlive the client.</summary>
     /// <returns>How many became orphans.</returns>
-    public int ReleaseAll()
+    public async Task<int> ReleaseAllAsync()
     {
         int orphans = 0;
-        new SlicedRelease(space, _locks, Release).Run(Close, isUrgent: () => _hasHolderTimeout);
+        await new SlicedRelease(space, _locks, Release).RunAsync(Close, isUrgent: () => _hasHolderTimeout).ConfigureAwait(false);
         return orphans;
 
         void Close(SessionLock[] persistent)

@@ -139,7 +139,7 @@ internal sealed class SessionRunner(
 
         if (end.Orderly)
         {
-            Close(session, end.Reason);
+            await CloseAsync(session, end.Reason).ConfigureAwait(false);
             await ConfirmAsync(session, session.Traits.HasFlag(SessionTraits.ConfirmsGoodbye)).ConfigureAwait(false);
             await connection!.CloseAsync().ConfigureAwait(false);
             return;
@@ -162,9 +162,9 @@ internal sealed class SessionRunner(
         {
             if (container is null)
             {
-                Close(session, end.Reason);
+                await CloseAsync(session, end.Reason).ConfigureAwait(false);
             }
-            else if (await container.ReleaseOrphansAsync(session, () => Close(session, end.Reason)).ConfigureAwait(false))
+            else if (await container.ReleaseOrphansAsync(session, () => CloseAsync(session, end.Reason)).ConfigureAwait(false))
             {
                 Log.OrphansEnded(logger, session.Process.Id, space.Name);
             }
@@ -180,7 +180,7 @@ internal sealed class SessionRunner(
         else
         {
             Log.NotGivenUp(logger, session.Process.Id, space.Name);
-            Close(session, end.Reason);
+            await CloseAsync(session, end.Reason).ConfigureAwait(false);
         }
 
         await closing.ConfigureAwait(false);
@@ -228,10 +228,10 @@ internal sealed class SessionRunner(
         }
     }
 
-    private void Close(Session session, string reason)
+    private async Task CloseAsync(Session session, string reason)
     {
         int locks = session.Locks;
-        int orphans = session.ReleaseAll();
+        int orphans = await session.ReleaseAllAsync().ConfigureAwait(false);
         session.ReturnTicketIfIdle();
         sessions.Remove(session);
         limits.CloseSession(session.Client);

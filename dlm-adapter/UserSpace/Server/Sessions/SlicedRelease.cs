@@ -4,23 +4,28 @@ namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
 /// Releases all locks of a session, and leaves the gate between slices. The persistent locks go first, so that a process which
-/// gets one of the others can adopt them. Adoptions wait until those have gone.
+/// gets one of the others can adopt them. Adoptions wait until those have gone. The others pause while a slice of operations
+/// waits for the end of a recovery or for the lease, because one step carries all of those out.
 /// </summary>
 /// <param name="space">The session's lock space.</param>
 /// <param name="locks">The session's locks.</param>
 /// <param name="release">Releases one, and removes it from <paramref name="locks"/>.</param>
 internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Action<SessionLock> release)
 {
+    // A recovery that is stuck must not keep a session from closing.
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+
     private readonly TaskCompletionSource _orphaned = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SessionLock[] _persistent = [];
     private int _next;
+    private Task? _pause;
 
     private bool HasPersistent => _next < _persistent.Length;
 
-    /// <summary>Blocks until all have gone.</summary>
+    /// <summary>Ends when all have gone.</summary>
     /// <param name="close">Ends the session, in one step with the first slice. It is given the persistent locks.</param>
     /// <param name="isUrgent">Whether a timeout runs until the last release. Called under the gate.</param>
-    public void Run(Action<SessionLock[]> close, Func<bool> isUrgent)
+    public async Task RunAsync(Action<SessionLock[]> close, Func<bool> isUrgent)
     {
         lock (space.Host.Gate)
         {
@@ -36,7 +41,11 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
                 ReleaseSlice();
             }
 
-            ReleaseRest(isUrgent);
+            while (HasPersistent || !locks.IsEmpty)
+            {
+                Task resumed = await space.Host.GateQueue.RunAsync(() => ReleaseSliceOrPause(isUrgent)).ConfigureAwait(false);
+                await resumed.ConfigureAwait(false);
+            }
         }
         finally
         {
@@ -44,20 +53,19 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
         }
     }
 
-    private void ReleaseRest(Func<bool> isUrgent)
+    // Returns what the next slice waits for.
+    private Task ReleaseSliceOrPause(Func<bool> isUrgent)
     {
-        using ReleasePause pause = new(space);
-        while (HasPersistent || !locks.IsEmpty)
+        LockSpaceHost host = space.Host;
+        bool isHeldUp = host.Core.KeptOperations >= LockSpaceHost.SliceSize && !host.IsEnded && !HasPersistent && !isUrgent();
+        _pause = isHeldUp ? _pause ?? Task.Delay(LongestPause) : null;
+        if (_pause is { IsCompleted: false })
         {
-            GateQueue.LetOthersIn();
-            lock (space.Host.Gate)
-            {
-                if (HasPersistent || isUrgent() || !pause.IsDue())
-                {
-                    ReleaseSlice();
-                }
-            }
+            return Task.WhenAny(host.GateQueue.WhenResumed(), _pause);
         }
+
+        ReleaseSlice();
+        return Task.CompletedTask;
     }
 
     private void ReleaseSlice()
