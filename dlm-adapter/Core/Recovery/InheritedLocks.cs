@@ -121,9 +121,7 @@ internal sealed class InheritedLocks(
         }
 
         Invariant.Check(local.Token < _firstOwnToken, "only a replayed lock conflicts with another holder's");
-        local.Mode = LockMode.NL;
-        local.Value?.Contents = default;
-        answers.Report(local, LockStatus.Lost);
+        answers.Revoke(local);
     }
 
     private void DeclareAt(int place)

@@ -172,10 +172,16 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
     public void Lose(LocalLock lost)
     {
         waits.End(lost);
-        (lost.State, lost.Mode, lost.Token) = (LocalLockState.Held, LockMode.NL, FencingToken.None);
-        lost.CancelWanted = false;
-        lost.Value?.Contents = default;
+        (lost.State, lost.Token, lost.CancelWanted) = (LocalLockState.Held, FencingToken.None, false);
         view.Effects.Missing.Add(new LockId(view.Self, lost.Number));
+        Revoke(lost);
+    }
+
+    /// <summary>Reports a held lock as lost. It stays in NL until its user releases it.</summary>
+    public void Revoke(LocalLock lost)
+    {
+        lost.Mode = LockMode.NL;
+        lost.Value?.Contents = default;
         Report(lost, LockStatus.Lost);
     }
 
