@@ -15,7 +15,5 @@ internal sealed class ToyClient(World world, ToyLockHolder server, int resource,
 
     public bool IsHolding => world.Now < letsGoAt && server.Machine.IsOn && server.Machine.Boot == _boot;
 
-    public void LetGo() => letsGoAt = world.Now;
-
     public override string ToString() => $"client {ProcessId} of {server.Endpoint}";
 }

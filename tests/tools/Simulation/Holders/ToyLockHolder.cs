@@ -97,7 +97,10 @@ internal sealed class ToyLockHolder
 
     /// <summary>The process ids of the clients that have outlived its membership and still hold a lock.</summary>
     public int[] HoldingClients() =>
-        [.. Machine.Clients.Where(client => client.Server == this && client.IsHolding).Select(client => client.ProcessId)];
+    [
+        .. Machine.Clients.Where(client => client.Server == this && client.IsHolding).Select(client => client.ProcessId),
+        .. Machine.LockNode?.Holders.Living(Id) ?? [],
+    ];
 
     /// <summary>The process does nothing for a while and goes on holding what it holds, as one that is stopped by a signal does.</summary>
     public void Hang(long duration)

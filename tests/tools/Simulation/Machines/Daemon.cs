@@ -482,6 +482,7 @@ internal sealed class Daemon : HostProcess
 
             if (Paused
                 || Machine.IsProcessAlive(question.ProcessId, question.ProcessStart)
+                || Machine.LockNode?.Holders.Living(question.Member).Length > 0
                 || Machine.Clients.Exists(client => client.IsHolding && client.Server.ProcessId == question.ProcessId))
             {
                 Prove(question);

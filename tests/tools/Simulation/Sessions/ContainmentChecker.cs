@@ -109,7 +109,7 @@ internal sealed class ContainmentChecker(World world) : Checker(world)
         ulong[] kept = [.. start.Members.Select(each => each.Member), .. start.Unfenced.Select(each => each.Member.Member)];
         foreach (LockClient client in Clients.Where(client => client.Locks.Exists(each => each.IsHeld)))
         {
-            if (!client.Registrations.Exists(each => each.IsHolding && kept.Contains(each.Server.Id.Value)))
+            if (!client.Registrations.Any(each => !each.IsIdle && kept.Contains(each.Member.Value)))
             {
                 throw new ViolationException(
                     "S3", $"generation {start.Generation} starts while {client} holds a lock that no member answers for");

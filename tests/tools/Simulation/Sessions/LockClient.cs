@@ -1,7 +1,7 @@
 using Cluster.Locks;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering.Tests.Simulation;
 using Cluster.Membership;
-using Cluster.Simulation.Holders;
 using Cluster.Simulation.LockSpaces;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -23,11 +23,16 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
 
     // Released while it had no server.
     private readonly List<UserLock> _unreported = [];
+
+    // The members that have welcomed it, until it has reported that it is done with them.
+    private readonly List<MemberId> _members = [];
     private ServedSession? _session;
     private long _connectedAt;
     private ulong _requests;
 
     public int ProcessId { get; } = world.Checks.Containment.NextProcessId();
+
+    public RecordedProcess Process => new(ProcessId, StartTicks: 1);
 
     public bool IsAlive { get; private set; } = true;
 
@@ -41,8 +46,8 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
     /// <summary>The locks that a server must reckon with, which knows only what this process has sent.</summary>
     public IEnumerable<UserLock> PossibleLocks => Locks.Concat(_unreported);
 
-    /// <summary>The members for which the daemon has listed it as a holder.</summary>
-    public List<ToyClient> Registrations { get; } = [];
+    /// <summary>Its entries in the daemon's list of holders.</summary>
+    public SimulatedHolder[] Registrations => Array.FindAll(node.Holders.Table.All, each => each.Name.Process.Id == ProcessId);
 
     /// <summary>The locks that it has yet to request, and then keeps. Null for a client that acts at random.</summary>
     public Queue<(string Name, LockMode Mode)>? Script { get; set; }
@@ -53,13 +58,16 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
 
     private MemberId Owner => new(FirstOwner + (ulong)ProcessId);
 
+    public SessionName NameAt(MemberId member) => new(member, (ulong)ProcessId);
+
+    public void Welcomed(MemberId member) => _members.AddRange(_members.Contains(member) ? [] : [member]);
+
     public void Exit(string why)
     {
         world.Trace.Line(machine.Number, $"{this} is dead: {why}");
         IsAlive = false;
         Ledger.Departed(Owner);
         Locks.Clear();
-        Registrations.ForEach(each => each.LetGo());
         node.Clients.Remove(this);
     }
 
@@ -71,7 +79,7 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
             return;
         }
 
-        if (Registrations.Count == 0)
+        if (_requests == 0)
         {
             _connectedAt = world.Now; // It has no session to lose yet.
         }
@@ -84,6 +92,7 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
         if (_session is not null)
         {
             _connectedAt = world.Now;
+            _members.RemoveAll(member => member != _session.Server.Self && _session.Server.TryRelease(this, member));
             Array.ForEach([.. Locks], ReadAnswer);
         }
 
@@ -92,8 +101,9 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
             Act();
         }
 
-        while (_session is not null && Script?.TryDequeue(out (string Name, LockMode Mode) next) == true)
+        while (Script is { Count: > 0 } && _session?.TryRegister() == true)
         {
+            (string Name, LockMode Mode) next = Script.Dequeue();
             Request(next.Name, next.Mode, LockFlags.None);
         }
     }
@@ -107,7 +117,6 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
         if (_session?.TryResume() == true)
         {
             _unreported.Clear();
-            Registrations.FindAll(each => each.Server != node.Server!.Member.Process).ForEach(former => former.LetGo());
         }
         else if (_session is not null || world.Now - _connectedAt > SimTime.Seconds(Script is null ? 8 : 15))
         {
@@ -145,7 +154,7 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
         {
             Use(Locks[turn]);
         }
-        else if (turn < MaxLocks && _session is not null)
+        else if (turn < MaxLocks && _session?.TryRegister() == true)
         {
             (string name, LockMode mode) = StrainingRequests.Draw(world, machine, random) is var (resource, weak)
                 ? (resource.Text, weak)

@@ -13,16 +13,21 @@ internal sealed class LockNode : IRecordMemory
     private readonly Machine _machine;
     private readonly RandomStream _random;
     private byte[] _record = [];
+    private Daemon? _daemon;
 
     public LockNode(World world, Machine machine)
     {
         (_world, _machine) = (world, machine);
         _random = world.Stream($"clients of {machine.BootId}");
+        Holders = new SimulatedHolders(process => Find(process) is null);
         world.After(0, Tick);
     }
 
     /// <summary>Those that are alive.</summary>
     public List<LockClient> Clients { get; } = [];
+
+    /// <summary>The daemon's list of holders.</summary>
+    public SimulatedHolders Holders { get; }
 
     /// <summary>Null unless a server runs and has joined its group.</summary>
     public LockServer? Server { get; set; }
@@ -38,6 +43,9 @@ internal sealed class LockNode : IRecordMemory
         return true;
     }
 
+    /// <summary>Null if the process has ended.</summary>
+    public LockClient? Find(int process) => Clients.Find(client => client.ProcessId == process);
+
     /// <summary>While no server runs, both files are deleted, or one bit of the record flips.</summary>
     public void DamageFiles()
     {
@@ -48,6 +56,12 @@ internal sealed class LockNode : IRecordMemory
         else
         {
             (_record, Testimonies) = ([], []);
+        }
+
+        // Without the record, the lock space waits for a client that was in doubt until an operator ends it.
+        foreach (LockClient client in Clients.Where(each => each.Registrations.Any(holder => holder.Key.Origin.Value != 0)))
+        {
+            _world.After(_random.LogMs(100, 8_000), () => client.Exit("an operator ends it"));
         }
     }
 
@@ -64,6 +78,13 @@ internal sealed class LockNode : IRecordMemory
         if (_machine.LockNode != this)
         {
             return;
+        }
+
+        if (_machine.Daemon is { } daemon && daemon != _daemon)
+        {
+            _daemon = daemon;
+            Holders.Restart();
+            Server?.LoseAnswers();
         }
 
         if (Clients.Count < ClientCount && _world.Plan.Cell is null)

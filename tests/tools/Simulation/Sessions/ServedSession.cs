@@ -8,6 +8,8 @@ namespace Cluster.Simulation.Sessions;
 internal sealed class ServedSession(LockServer server, LockClient client, RecordedSession recorded)
 {
     private readonly SortedDictionary<ulong, ServedLock> _locks = [];
+    private HolderTicket? _inDoubt;
+    private HolderTicket? _ticket;
 
     public LockServer Server => server;
 
@@ -15,19 +17,60 @@ internal sealed class ServedSession(LockServer server, LockClient client, Record
 
     public RecordedSession Recorded => recorded;
 
-    /// <summary>The server knows that the daemon has registered the client for it.</summary>
-    public bool IsProtected { get; set; }
-
     private UserLocks Users => server.Users;
 
-    public void Restore() => server.Member.Step(_ =>
+    private Registrations Registrations => server.Succession.Registrations;
+
+    private Registration Name => new(server.Self, client.Process);
+
+    public void Restore()
     {
-        foreach ((int slot, RecordedLock entry) in server.Record.Place(recorded))
+        server.Member.Step(_ =>
         {
-            ServedLock added = _locks[entry.Number] = new(this, entry.Number) { Slot = slot, Operations = entry.Operations };
-            server.Record.Restore(Users, added, parent: null, entry, recorded.Protector);
+            foreach ((int slot, RecordedLock entry) in server.Record.Place(recorded))
+            {
+                ServedLock added = _locks[entry.Number] = new(this, entry.Number) { Slot = slot, Operations = entry.Operations };
+                server.Record.Restore(Users, added, parent: null, entry, recorded.Protector);
+            }
+        });
+        _inDoubt = server.Succession.Protect(recorded, Name, tracksOrigins: true);
+    }
+
+    /// <summary>Before a replay or a request. False until the daemon has registered the client.</summary>
+    public bool TryRegister()
+    {
+        if (_inDoubt is { IsRegistered: false })
+        {
+            return false;
         }
-    });
+
+        client.Welcomed(server.Self);
+        if (!(_ticket ??= Registrations.Take(Name, server.Record)).IsRegistered)
+        {
+            return false;
+        }
+
+        if (_inDoubt is not null)
+        {
+            Registrations.Return(_inDoubt);
+            (recorded.FormerName, recorded.Name, _inDoubt) = (recorded.Name, client.NameAt(server.Self), null);
+            server.Record.Save(recorded);
+        }
+
+        Registrations.Wake(_ticket);
+        return true;
+    }
+
+    public void MarkIfIdle()
+    {
+        if (_locks.Count == 0 && _ticket is { IsRegistered: true } idle && !Registrations.TryKeepIdle(idle, NewMark))
+        {
+            Registrations.Return(idle);
+            _ticket = null;
+        }
+
+        static IIdleMark NewMark() => new SimulatedMark();
+    }
 
     /// <summary>Makes up for the messages that were lost. False if the client holds a lock that the record lacked.</summary>
     public bool TryResume()
@@ -108,10 +151,18 @@ internal sealed class ServedSession(LockServer server, LockClient client, Record
         }
     }
 
-    /// <summary>The client has exited.</summary>
-    public void End()
+    /// <summary>The client has exited. False while a registration is under way.</summary>
+    public bool TryEnd()
     {
+        HolderTicket[] tickets = [.. new[] { _inDoubt, _ticket }.OfType<HolderTicket>()];
+        if (Array.Exists(tickets, ticket => !ticket.IsAnswered))
+        {
+            return false;
+        }
+
         server.Record.End(recorded);
         Array.ForEach([.. _locks.Keys], Release);
+        Array.ForEach(tickets, Registrations.Return);
+        return true;
     }
 }
