@@ -44,19 +44,30 @@ internal sealed class OrphanGuards(Registrations registrations)
     public bool TryRegisterOwn(SuccessionMutations mutations)
     {
         Guard own = _own!;
-        if (own.Ticket is { Problem: not null })
+        HolderTicket? failed = own.Ticket is { Problem: not null } ? own.Ticket : null;
+        if (failed is not null && !own.IsFailureReported)
         {
-            Return(own);
+            own.IsFailureReported = true;
             return false;
         }
 
-        bool mayRegister = own.IsRecorded;
+        bool mayRegister = own.IsRecorded || failed is not null;
         if (Mutants.IsOn(mutations, SuccessionMutations.GuardBeforeRecord))
         {
             mayRegister = true;
         }
 
-        own.Ticket ??= mayRegister ? registrations.Take(own.Registration) : null;
+        if (mayRegister && own.Ticket == failed)
+        {
+            (own.Ticket, own.IsFailureReported) = (registrations.Take(own.Registration), false);
+        }
+
+        // Only now, so that it causes no release: a call that has timed out may have registered the guard.
+        if (failed is not null)
+        {
+            registrations.Return(failed);
+        }
+
         return true;
     }
 
@@ -86,5 +97,7 @@ internal sealed class OrphanGuards(Registrations registrations)
         public HolderTicket? Ticket { get; set; }
 
         public bool IsRecorded { get; set; }
+
+        public bool IsFailureReported { get; set; }
     }
 }
