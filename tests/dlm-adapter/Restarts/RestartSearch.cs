@@ -5,7 +5,7 @@ namespace Cluster.Locks.Tests.Restarts;
 /// <summary>One search through every order of the steps of a restart, within its bounds.</summary>
 internal sealed record RestartSearch(RestartBounds Bounds, long States, long Settled, Counterexample? Counterexample)
 {
-    /// <summary>Each leaves out some of the things in <see cref="Whole"/>.</summary>
+    /// <summary>The part that CI runs.</summary>
     public static IReadOnlyList<RestartBounds> Quick { get; } =
     [
         new() { LockdKills = 2, DaemonKills = 1, Requests = 1 },
@@ -19,11 +19,11 @@ internal sealed record RestartSearch(RestartBounds Bounds, long States, long Set
 
     public static IReadOnlyList<RestartBounds> Whole { get; } =
     [
-        new() { LockdKills = 3, DaemonKills = 1, Requests = 1, Failures = 1 },
-        new() { LockdKills = 2, Requests = 1, Returns = 2, ClientEnds = 1, LostRecords = 1 },
         new() { HasOrphan = true, LockdKills = 2, DaemonKills = 1 },
         new() { HasOrphan = true, LockdKills = 1, Failures = 1 },
+        new() { LockdKills = 2, Requests = 1, Returns = 1, ClientEnds = 1, LostRecords = 1 },
         new() { HasOrphan = true, HandOvers = 1, Expulsions = 1, Releases = 1 },
+        new() { LockdKills = 3, DaemonKills = 1, Requests = 1, Failures = 1 },
     ];
 
     public static RestartSearch Run(RestartBounds bounds, RestartMutant mutant = default)

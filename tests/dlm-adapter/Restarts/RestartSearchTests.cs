@@ -20,6 +20,16 @@ public sealed class RestartSearchTests
         Assert.True(result is { States: > 1_000, Settled: > 0 }, $"too small: {result}");
     }
 
+    /// <summary>A known gap, which docs/limits.md lists. Once it is closed, these bounds belong to the whole search.</summary>
+    [Fact]
+    public void A_lost_record_after_an_unread_answer_to_a_replay_still_loses_the_lock()
+    {
+        RestartSearch result = RestartSearch.Run(new() { LockdKills = 2, Requests = 1, Returns = 2, LostRecords = 1 });
+
+        Assert.Equal("S3: a recovery gives away the lock that is in use", result.Counterexample?.Broken);
+        Assert.Contains("the record of grants is lost", result.Counterexample!.Steps);
+    }
+
     [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(nameof(SuccessionMutations.ProtectBeforeRegistered), 0, "S3")]
