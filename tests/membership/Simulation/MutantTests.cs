@@ -13,7 +13,7 @@ public sealed class MutantTests
     private const int MaxTries = 200;
 
     private static readonly string[] s_promises =
-        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "L1", "L2", "L3", "L4", "L5", "L6", "L7", "L8"];
+        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "L1", "L2", "L3", "L4", "L5", "L6", "L7", "L8", "L9"];
 
     public static TheoryData<string> All => [.. Mutant.All.Select(mutant => mutant.Name)];
 
@@ -38,6 +38,7 @@ public sealed class MutantTests
         { "L6", "paused-holder-awaited" },
         { "L7", "reboot-without-leave" },
         { "L8", "held-fence-ends-lease" },
+        { "L9", "no-turns" },
     };
 
     [Tier(Tier.Shipped)]

@@ -177,7 +177,7 @@ internal sealed partial record Mutant
             Membership = MembershipMutations.FenceFromBoot,
             World = SeedClass.TwoNodes,
         },
-        new("no-turns", "two-node", "in a fence race, the node that is not favoured does not wait")
+        new("no-turns", "L9", "one of two nodes fences its peer outside its turn")
         {
             Membership = MembershipMutations.NoTurns,
             World = SeedClass.Standoffs,

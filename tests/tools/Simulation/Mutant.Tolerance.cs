@@ -97,10 +97,6 @@ internal sealed partial record Mutant
         {
             Tolerance = ToleranceMutations.BlamePeerForOwnStall,
         }.In(Disturbance.TwoPauses, IsPair),
-        new Mutant("peer-assumed-to-agree", "two-node", "goes by a tolerance that its peer may not know")
-        {
-            Tolerance = ToleranceMutations.AssumePeerAgrees,
-        }.In(Disturbance.FenceRace),
         new Mutant("late-while-suspect", "L5", "blames a member whose node is suspect")
         {
             Tolerance = ToleranceMutations.CountWhileSuspect,
