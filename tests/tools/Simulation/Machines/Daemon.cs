@@ -277,7 +277,7 @@ internal sealed class Daemon : HostProcess
             if (_world.BulkLinks.Carries(message))
             {
                 Send(
-                    message.To.Value, line, message is not Pong { Incarnation.Value: 0 },
+                    message.To.Value, line, message is not (Pong { Incarnation.Value: 0 } or TurnRequest or TurnOffer),
                     (core, now) => core.Receive(message, now), endsSilence: message is MembershipMessage);
             }
         }
