@@ -74,6 +74,8 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(ServiceCondition))]
 [JsonSerializable(typeof(ServiceRequest))]
 [JsonSerializable(typeof(ServiceChange))]
+[JsonSerializable(typeof(ServiceApplyRequest))]
+[JsonSerializable(typeof(ServiceChangeList))]
 [JsonSerializable(typeof(ServiceRemoval))]
 [JsonSerializable(typeof(ServiceOrderRequest))]
 [JsonSerializable(typeof(ServiceReportRequest))]

@@ -163,6 +163,7 @@ public static class FeatureLevels
         Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,
         Command.KindOneofCase.GroupLeave when command.GroupLeave.Holders.Count > 0 => MemberHealth,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,
+        Command.KindOneofCase.ServiceWrite when command.ServiceWrite.Together.Count > 0 => Rules,
         Command.KindOneofCase.TokenIssue when command.TokenIssue.Role != AccessRole.None => Access,
         Command.KindOneofCase.SettingsChange when command.SettingsChange.Settings is { } form => SettingTable.LevelOf(form),
         var kind => NeededBy(kind),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using Cluster.Api.Cli.Commands;
 using Cluster.Api.Cli.Commands.Nodes;
 using Cluster.Api.Cli.Export;
@@ -13,6 +14,8 @@ namespace Cluster.Api.Cli.Supervision;
 /// <summary><c>clusterctl service apply</c>.</summary>
 internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole console)
 {
+    private const string DryRun = "?dryRun=true";
+
     private readonly Option<string> _file = new("--file", "-f")
     {
         Description = "The services (YAML). Those that it does not name stay as they are.",
@@ -53,16 +56,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
         var request = new ServiceRequest { Who = CommonOptions.Who(result, _who, console), Force = result.GetValue(_force) };
         (bool isDry, bool isJson) = (result.GetValue(_dry), result.GetValue(common.Json));
         using ApiClient api = common.Connect(result, console);
-        api.Deadline = TimeSpan.FromSeconds(40);
-
-        // All are tried first, so that a mistake in one changes none. A daemon that knows services knows dry runs.
-        var answers = await PutAllAsync(api, services, request, "?dryRun=true", cancellation).ConfigureAwait(false);
-        RefuseShared([.. answers.Select(answer => answer.Change)]);
-        if (!isDry)
-        {
-            answers = await PutAllAsync(api, services, request, "", cancellation).ConfigureAwait(false);
-        }
-
+        var answers = await ApplyAsync(api, services, request, isDry, cancellation).ConfigureAwait(false);
         List<string> lines = services.Count == 0 ? ["The file has no services. Nothing was changed."] : [];
         foreach ((ServiceChange change, _) in answers)
         {
@@ -91,6 +85,35 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
         string json = $"[{string.Join(',', answers.Select(answer => answer.Text))}]";
         await console.Out.WriteLineAsync(isJson ? json : Words.Lines(lines)).ConfigureAwait(false);
         return ExitCode.Ok;
+    }
+
+    private static async Task<List<(ServiceChange Change, string Text)>> ApplyAsync(
+        ApiClient api,
+        SortedDictionary<string, ServiceSpec> services,
+        ServiceRequest request,
+        bool isDry,
+        CancellationToken cancellation)
+    {
+        // The supervisors are asked about one service after the other.
+        api.Deadline = TimeSpan.FromSeconds(40) * Math.Max(1, services.Count);
+        try
+        {
+            (ServiceChangeList list, string text) = await api.SendAsync(
+                HttpMethod.Post,
+                $"/v1/services{(isDry ? DryRun : "")}",
+                new ServiceApplyRequest { Who = request.Who, Force = request.Force, Services = services },
+                ApiJson.Default.ServiceApplyRequest,
+                ApiJson.Default.ServiceChangeList,
+                cancellation).ConfigureAwait(false);
+            return [.. list.Changes.Zip(JsonElement.Parse(text).GetProperty("changes").EnumerateArray().Select(at => $"{at}"))];
+        }
+        catch (CliException error) when (error.ProblemType == ProblemTypes.MethodNotAllowed)
+        {
+            // A daemon before 0.10.0 takes one service at a time. All are tried first, so that a mistake in one changes none.
+            var tried = await PutAllAsync(api, services, request, DryRun, cancellation).ConfigureAwait(false);
+            RefuseShared([.. tried.Select(answer => answer.Change)]);
+            return isDry ? tried : await PutAllAsync(api, services, request, "", cancellation).ConfigureAwait(false);
+        }
     }
 
     /// <summary>A dry run compares a service only with those that exist, and not with the others of its file.</summary>

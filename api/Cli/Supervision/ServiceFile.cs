@@ -37,6 +37,13 @@ internal static class ServiceFile
             root.Error("services", "is missing or empty; write each service's name below it, and its 'resources' below that");
         }
 
+        // Before the services are compared in pairs.
+        if (names.Length > ServiceNames.MaxServices)
+        {
+            root.Error("services", $"has {names.Length} services, and a cluster can have at most {ServiceNames.MaxServices}");
+            errors.ThrowIfAny();
+        }
+
         var services = new SortedDictionary<string, ServiceSpec>(StringComparer.Ordinal);
         List<(YamlMap Map, IReadOnlyList<YamlMap> Resources, ServiceSpec Spec)> read = [];
         foreach (string name in names)
@@ -63,11 +70,11 @@ internal static class ServiceFile
         }
 
         errors.ThrowIfAny();
+        ServiceSpec[] normal = [.. read.Select(each => ServiceRules.Normalized(each.Spec))];
         for (int at = 1; at < names.Length; at++)
         {
-            ServiceSpec spec = ServiceRules.Normalized(read[at].Spec);
             foreach ((int resource, string problem) in names[..at].SelectMany(
-                other => SharedResources.Between(spec, other, ServiceRules.Normalized(services[other]))))
+                (other, place) => SharedResources.Between(normal[at], other, normal[place])))
             {
                 read[at].Resources[resource].Error("name", problem);
             }

@@ -138,6 +138,7 @@ internal static class ApiHost
         app.MapWarnings();
         app.MapLocks();
         app.MapServices();
+        app.MapServiceApply();
         app.MapJoining();
         app.MapTokens();
         app.MapRevocations();

@@ -100,9 +100,9 @@ internal static class Problems
     public static ProblemException InvalidParameter(string detail) =>
         new(ProblemKinds.InvalidParameter, detail);
 
-    public static ProblemException BodyTooLarge() => new(
+    public static ProblemException BodyTooLarge(int maxBytes = MaxBodyBytes) => new(
         ProblemKinds.BodyTooLarge,
-        $"The request body exceeds the limit of {MaxBodyBytes} bytes. Send a smaller one.");
+        $"The request body exceeds the limit of {maxBytes} bytes. Send a smaller one.");
 
     public static ProblemException UnsupportedMediaType(string? contentType) => new(
         ProblemKinds.UnsupportedMediaType,

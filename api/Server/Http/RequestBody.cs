@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cluster.Api.Server.Access;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Cluster.Api.Server.Http;
 
@@ -10,7 +11,8 @@ internal static class RequestBody
     private const int LongestWho = 128;
 
     /// <exception cref="ProblemException">The body is not <c>application/json</c>, too large, or not what was expected.</exception>
-    public static async Task<T> ReadAsync<T>(HttpRequest request, JsonTypeInfo<T> type, string example)
+    public static async Task<T> ReadAsync<T>(
+        HttpRequest request, JsonTypeInfo<T> type, string example, int maxBytes = Problems.MaxBodyBytes)
         where T : class
     {
         if (!request.HasJsonContentType())
@@ -18,9 +20,14 @@ internal static class RequestBody
             throw Problems.UnsupportedMediaType(request.ContentType);
         }
 
-        if (request.ContentLength > Problems.MaxBodyBytes)
+        if (request.ContentLength > maxBytes)
         {
-            throw Problems.BodyTooLarge();
+            throw Problems.BodyTooLarge(maxBytes);
+        }
+
+        if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+        {
+            limit.MaxRequestBodySize = maxBytes;
         }
 
         try

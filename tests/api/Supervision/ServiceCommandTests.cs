@@ -163,7 +163,7 @@ public sealed class ServiceCommandTests : IDisposable
 
         (_, string text) = await RunAsync("apply", "-f", file, "--who", "ada");
 
-        Assert.Equal(same is null ? 2 : 0, _cluster.Submitted);
+        Assert.Equal(same is null ? 1 : 0, _cluster.Submitted);
         Assert.Contains(same is null ? "b was created" : $"has the same {same} as", text, StringComparison.Ordinal);
     }
 

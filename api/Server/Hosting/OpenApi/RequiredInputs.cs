@@ -28,6 +28,7 @@ internal static class RequiredInputs
         [typeof(NodeLeaveRequest)] = ["who"],
         [typeof(NodeSwitchRequest)] = ["who"],
         [typeof(RevocationRequest)] = ["who"],
+        [typeof(ServiceApplyRequest)] = ["who", "services"],
         [typeof(ServiceOrderRequest)] = ["who"],
         [typeof(ServiceRequest)] = ["who", "service"],
         [typeof(ServiceSpec)] = ["resources"],

@@ -126,27 +126,20 @@ internal static class ServiceEndpoints
     {
         ServiceRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.ServiceRequest, Example).ConfigureAwait(false);
         string who = RequestBody.Who(body.Who);
-        ServiceSpec wanted = ServiceCheck.WellFormed(
-            name, body.Service ?? throw Problems.InvalidBody($"'service' is missing. Give its definition, e.g. {Example}."));
+        ServiceSpec given = body.Service
+            ?? throw Problems.InvalidBody($"'service' is missing. Give its definition, e.g. {Example}.");
+        ServiceCheck.WellFormed(name, given);
         string what = $"Defining service {name}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
         RequireVersion(name, list, request);
-        (ServiceSpec spec, string[] warnings, UniqueParameter[] unique) = await ServiceCheck
-            .ReviewAsync(name, wanted, body.Force == true, list, writer.After, cancellation).ConfigureAwait(false);
-        var copies = await ServiceCheck.SearchCopiesAsync(name, spec, list, writer.After, cancellation).ConfigureAwait(false);
-        bool isNew = list.Services.All(each => each.Name != name);
-        Command? command = ServiceCommands.Define(list, name, spec, who, body.Force == true, body.Service is { Stopped: true });
-        ServiceDocument after = command is null
-            ? Find(name, list)
-            : await WriteAsync(what, ServiceNotes.Noted(command, isNew ? "define" : "change"), request, writer, cancellation)
-                .ConfigureAwait(false);
+        ServiceDraft draft = await ServiceDraft
+            .MakeAsync(name, given, who, body.Force == true, list, writer.After, cancellation).ConfigureAwait(false);
+        ServiceDocument after = draft.Command is { } command
+            ? await WriteAsync(what, command, request, writer, cancellation).ConfigureAwait(false)
+            : Find(name, list);
         Tag(after, request.HttpContext.Response);
-        var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings)
-        {
-            Unique = unique.Length == 0 ? null : unique,
-            Plan = command is null ? null : ServicePlan.Of(list, after, copies),
-        };
-        return isNew ? TypedResults.Created(after.Url, answer) : TypedResults.Ok(answer);
+        ServiceChange answer = draft.Answer(after, writer.IsDry);
+        return answer.Created ? TypedResults.Created(after.Url, answer) : TypedResults.Ok(answer);
     }
 
     private static async Task<Ok<ServiceRemoval>> RemoveAsync(

@@ -17,6 +17,29 @@ internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupT
 
     public CommandOutcome Write(ServiceWrite write)
     {
+        ServiceWrite[] all = context.FeatureLevel >= FeatureLevels.Rules ? [write, .. write.Together] : [write];
+        if (all.DistinctBy(each => each.Name).Count() < all.Length)
+        {
+            return context.Refused(OutcomeCode.Malformed, "one command writes a service only once");
+        }
+
+        int count = _services.Count;
+        foreach (ServiceWrite each in all)
+        {
+            if (Refusal(each, count) is { } refusal)
+            {
+                return refusal;
+            }
+
+            count += each.Value.Length == 0 || _services.ContainsKey(each.Name) ? 0 : 1;
+        }
+
+        Array.ForEach(all, Store);
+        return context.Accepted();
+    }
+
+    private CommandOutcome? Refusal(ServiceWrite write, int count)
+    {
         if (!ServiceNames.IsName(write.Name) || write.Who.Length == 0 || write.Value.Length > MaxValue)
         {
             return context.Refused(
@@ -38,27 +61,28 @@ internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupT
                 $"service {write.Name} may be running; stop it first with 'clusterctl service stop {write.Name} --wait'");
         }
 
+        return known is null && write.Value.Length > 0 && count >= ServiceNames.MaxServices
+            ? context.Refused(
+                OutcomeCode.Conflict, $"the limit of {ServiceNames.MaxServices} services is reached; remove one first")
+            : null;
+    }
+
+    private void Store(ServiceWrite write)
+    {
         if (write.Value.Length == 0)
         {
             // A later service of this name starts afresh.
             groups.Find(ServiceNames.GroupOf(write.Name))?.NoteWorking();
             _services.Remove(write.Name);
-            return context.Accepted();
+            return;
         }
 
-        if (known is null && _services.Count >= ServiceNames.MaxServices)
-        {
-            return context.Refused(
-                OutcomeCode.Conflict, $"the limit of {ServiceNames.MaxServices} services is reached; remove one first");
-        }
-
-        SavedService service = known ?? new SavedService { Name = write.Name };
+        SavedService service = Find(write.Name) ?? new SavedService { Name = write.Name };
         service.Version = context.Index.Value;
         service.Value = write.Value;
         service.Who = write.Who;
         service.ChangedAtUnixMs = context.AtUnixMs;
         _services[write.Name] = service;
-        return context.Accepted();
     }
 
     /// <summary>

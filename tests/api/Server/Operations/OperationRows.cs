@@ -11,6 +11,9 @@ internal static class OperationRows
     private const string Service =
         """{"who":"ada","service":{"resources":[{"agent":"IPaddr2","parameters":{"ip":"192.0.2.10"}}],"prefer":["n1"]}}""";
 
+    private const string Services =
+        """{"who":"ada","services":{"web":{"resources":[{"agent":"IPaddr2","parameters":{"ip":"192.0.2.10"}}]}}}""";
+
     private const string ServiceReport =
         """{"incarnation":11,"basedOn":105,"serviceVersion":103,"holds":false,"condition":{"phase":"stopped","revision":103}}""";
 
@@ -100,6 +103,10 @@ internal static class OperationRows
         new("DELETE /v1/locks/{space}/orphans", "/v1/locks/disks/orphans?name=a", 200) { BadQuery = "" },
         new("DELETE /v1/locks/{space}/sessions", "/v1/locks/disks/sessions?node=n1&process=4711", 200) { BadQuery = "?node=n1", Before = NameProcesses },
         Write("PUT /v1/services/{name}", "/v1/services/web", 201, Service, """{"who":"ada"}""") with
+        {
+            Before = cluster => cluster.Supervise("n1", "n2", "n3"),
+        },
+        Write("POST /v1/services", "/v1/services", 200, Services, """{"who":"ada"}""") with
         {
             Before = cluster => cluster.Supervise("n1", "n2", "n3"),
         },
