@@ -165,6 +165,21 @@ public static class AttentionCauses
     /// <summary>The answering node's watchdog is not petted, or is not safe from other programs.</summary>
     public const string Watchdog = "watchdog";
 
+    /// <summary>A node can't write the archive.</summary>
+    public const string ArchiveFailed = "archive-failed";
+
+    /// <summary>A node's hook has failed, or is not run.</summary>
+    public const string HookFailed = "hook-failed";
+
+    /// <summary>A node can't send its traces or logs to the collector.</summary>
+    public const string TelemetryFailed = "telemetry-failed";
+
+    /// <summary>A node's API answers only on its Unix socket.</summary>
+    public const string ApiNotListening = "api-not-listening";
+
+    /// <summary>A daemon could not start with its changed configuration, and runs with the former one.</summary>
+    public const string ReloadFailed = "reload-failed";
+
     /// <summary>All that this release reports.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
@@ -173,7 +188,7 @@ public static class AttentionCauses
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing, UserShare,
-        LostLockHeld,
+        LostLockHeld, ArchiveFailed, HookFailed, TelemetryFailed, ApiNotListening, ReloadFailed,
         ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged, ServiceDegraded,
         DiskFull,
     ];

@@ -9,6 +9,20 @@ public static class DataFolders
     public static (string Cluster, uint Node)? OwnerOf(string directory) =>
         DataDirectory.OwnerOf(directory) is { } owner ? (owner.ClusterId, owner.Node.Value) : null;
 
+    /// <summary>Why a cluster's data folder can't be used with this engine; null if it can, or it is not that cluster's.</summary>
+    public static string? EngineRefusal(string directory, string cluster, Consensus.ConsensusEngine engine)
+    {
+        try
+        {
+            _ = OwnerOf(directory)?.Cluster == cluster && EngineFile.Check(directory, engine);
+            return null;
+        }
+        catch (Exception error) when (error is InvalidOperationException or IOException or UnauthorizedAccessException)
+        {
+            return error is InvalidOperationException ? error.Message : null;
+        }
+    }
+
     /// <summary>Returns when the names in a folder are on disk.</summary>
     /// <exception cref="IOException">They can't be synced.</exception>
     public static void Sync(string directory) => DataDirectory.Sync(directory);

@@ -36,6 +36,7 @@ internal static class Advisor
             .. ReadinessAdvice.Of(view),
             .. facts.Orphans,
             .. facts.Kubernetes,
+            .. facts.FailedParts,
         ];
         AttentionDocument[] attention = [.. all.OrderBy(each => each.Stale).ThenByDescending(each => each.Severity)];
         return view with

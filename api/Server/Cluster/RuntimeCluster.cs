@@ -46,6 +46,9 @@ internal sealed partial class RuntimeCluster(
     /// <summary>What the last survey of Kubernetes has found.</summary>
     public IReadOnlyList<AttentionDocument> Kubernetes { get; set; } = [];
 
+    /// <summary>Null for none.</summary>
+    public OptionalParts? Parts { get; init; }
+
     /// <inheritdoc/>
     public string Name => name;
 
@@ -92,7 +95,8 @@ internal sealed partial class RuntimeCluster(
         Dictionary<uint, string> names = await runtime.ReadAsync(
             (node, _) => node.State.Nodes.ToDictionary(each => each.Id.Value, each => each.Name),
             cancellation).ConfigureAwait(false);
-        IReadOnlyList<AttentionDocument> found = [.. PathAdvice.Own(Named(self.Value), runtime.Condition, Named)];
+        IReadOnlyList<AttentionDocument> found =
+            [.. PathAdvice.Own(Named(self.Value), runtime.Condition, Named), .. Parts?.Items ?? []];
         return JsonSerializer.Serialize(found, ApiJson.Default.IReadOnlyListAttentionDocument);
 
         string Named(uint id) => names.GetValueOrDefault(id, $"node {id}");
@@ -145,6 +149,7 @@ internal sealed partial class RuntimeCluster(
             PeerFindings = _findings?.Found ?? [],
             FlappingLinks = flapping,
             Kubernetes = Kubernetes,
+            FailedParts = Parts?.Items ?? [],
             Condition = runtime.Condition,
             Watchdog = guard?.Document(),
             Exposure = guard?.Exposure ?? default,

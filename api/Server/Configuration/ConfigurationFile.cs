@@ -32,7 +32,7 @@ internal static partial class ConfigurationFile
     public static IReadOnlyDictionary<string, LogLevel> LogLevelWords => LogLevels;
 
     internal static DaemonConfiguration Parse(string text, string path) =>
-        Parse(mistakes => YamlFile.Parse(text, path, mistakes), path) with { Placement = PodEnvironment.PlacementIn(text) };
+        Parse(mistakes => YamlFile.Parse(text, path, mistakes), path) with { Text = text, Placement = PodEnvironment.PlacementIn(text) };
 
     private static DaemonConfiguration Parse(Func<ISet<(long, string)>, YamlNode?> read, string path)
     {

@@ -111,8 +111,7 @@ internal sealed partial class NodeGuard : IDisposable
             };
             if (takenOver != 0)
             {
-                // Its members hold their locks, and its lease is over.
-                keeper.Follow(static () => new WatchdogVitals(IsMember: true, TimeSpan.Zero, LostLife: false, LoopBeats: null));
+                keeper.Follow(Resuming);
                 pills?.TakeOver(takenOver);
             }
 
@@ -149,6 +148,13 @@ internal sealed partial class NodeGuard : IDisposable
             _promise.Write();
             return runtime.AnnounceSelfFencingAsync(Promise, cancellation);
         });
+    }
+
+    /// <summary>The node has not resumed its incarnation, and is started once more. <see cref="Follow"/> comes again.</summary>
+    public void Unfollow()
+    {
+        _keeper.Follow(Resuming);
+        _exposure.Unfollow();
     }
 
     /// <summary>Why the program that a restart would execute can't take over the open watchdog; null if it can.</summary>
@@ -212,6 +218,9 @@ internal sealed partial class NodeGuard : IDisposable
         vitals.LeaseDeadline == MonotonicTime.DistantPast ? null : SpanOf(vitals.LeaseDeadline),
         vitals.LostLife,
         vitals.LoopBeats);
+
+    // Its members hold their locks, and its lease is over.
+    private static WatchdogVitals Resuming() => new(IsMember: true, TimeSpan.Zero, LostLife: false, LoopBeats: null);
 
     private static IWatchdogDevice TakeOver(
         WatchdogConfiguration watchdog, GuardMeans means, GuardHost host, WatchdogExposure exposure)

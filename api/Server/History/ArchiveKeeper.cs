@@ -46,10 +46,11 @@ internal sealed class ArchiveKeeper : IAsyncDisposable
     public void End() => _ended = _ending.CancelAsync();
 
     /// <summary>Archives until <see cref="End"/>, or until it is stopped.</summary>
-    public async Task RunAsync(ICluster cluster, CancellationToken stop)
+    public async Task RunAsync(ICluster cluster, OptionalParts parts, CancellationToken stop)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, _ending.Token);
         var archiver = new Archiver(_writing, new ClusterHistorySource(cluster), new ArchivePace(), _loggers.CreateLogger<Archiver>(), TimeProvider.System);
+        parts.Watch(Contract.AttentionCauses.ArchiveFailed, () => archiver.Status.Trouble);
         using var metrics = new ArchiveMetrics(archiver.Status, TimeProvider.System);
         await archiver.RunAsync(either.Token).ConfigureAwait(false);
     }

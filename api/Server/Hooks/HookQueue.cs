@@ -18,6 +18,9 @@ internal sealed partial class HookQueue : IAsyncDisposable
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
+    /// <summary>A hook for a rare event may not run again for months.</summary>
+    private static readonly TimeSpan s_failureCounts = TimeSpan.FromMinutes(15);
+
     private readonly ICluster _cluster;
     private readonly HookOptions _options;
     private readonly HookPositions _positions;
@@ -28,6 +31,7 @@ internal sealed partial class HookQueue : IAsyncDisposable
     private readonly Task _running;
     private EventPosition _position;
     private int _unnoted;
+    private volatile Failure? _failure;
 
     public HookQueue(
         Hook hook, ICluster cluster, HookOptions options, HookPositions positions, SemaphoreSlim places, HookMetrics metrics, ILogger log)
@@ -44,6 +48,10 @@ internal sealed partial class HookQueue : IAsyncDisposable
 
     /// <summary>The hook.</summary>
     public Hook Hook { get; }
+
+    /// <summary>How its last run has failed, if that was lately; otherwise null.</summary>
+    public string? Trouble =>
+        _failure is { } last && Stopwatch.GetElapsedTime(last.At) < s_failureCounts ? $"{Hook.Name}: {last.Detail}" : null;
 
     /// <summary>Stops; a run that is under way is ended, and repeated when the daemon is back.</summary>
     public async ValueTask DisposeAsync()
@@ -157,6 +165,7 @@ internal sealed partial class HookQueue : IAsyncDisposable
             Hook.Path, input, HookFacts.Environment(document, input, _options), output, _options, _stop.Token).ConfigureAwait(false);
         TimeSpan took = Stopwatch.GetElapsedTime(started);
         _metrics.Ran(Hook.Name, end, took);
+        _failure = end is HookEnd.Ok or HookEnd.Interrupted ? null : new(detail, Stopwatch.GetTimestamp());
         foreach (string line in output.Lines)
         {
             LogOutput(_log, Hook.Name, document.Id, line);
@@ -235,4 +244,6 @@ internal sealed partial class HookQueue : IAsyncDisposable
 
     [LoggerMessage(5505, LogLevel.Warning, "hook {Hook}: {Trouble}")]
     private static partial void LogTrouble(ILogger log, string hook, string trouble);
+
+    private sealed record Failure(string Detail, long At);
 }

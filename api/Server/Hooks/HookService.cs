@@ -18,6 +18,8 @@ internal sealed partial class HookService : IAsyncDisposable
     private readonly SortedDictionary<string, HookQueue> _queues = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _told = new(StringComparer.Ordinal);
     private readonly Task _running;
+    private volatile string? _complaint;
+    private volatile HookQueue[] _present = [];
 
     /// <summary>Begins.</summary>
     public HookService(ICluster cluster, HookOptions options, ILogger log)
@@ -29,6 +31,9 @@ internal sealed partial class HookService : IAsyncDisposable
         _places = new SemaphoreSlim(options.AtOnce, options.AtOnce);
         _running = Task.Run(RunAsync);
     }
+
+    /// <summary>The first hook that is not run or has failed lately, and why; null if there is none.</summary>
+    public string? Trouble => _complaint ?? _present.Select(queue => queue.Trouble).FirstOrDefault(each => each is not null);
 
     /// <summary>Ends all hooks.</summary>
     public async ValueTask DisposeAsync()
@@ -51,7 +56,8 @@ internal sealed partial class HookService : IAsyncDisposable
             }
             catch (Exception error)
             {
-                LogComplaint(_log, $"the hooks can't be listed: {error.Message}");
+                string complaint = _complaint = $"the hooks can't be listed: {error.Message}";
+                LogComplaint(_log, complaint);
             }
 
             await Task.Delay(_options.RescanEvery, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -90,6 +96,8 @@ internal sealed partial class HookService : IAsyncDisposable
             _queues.Add(added.Name, new HookQueue(added, _cluster, _options, _positions, _places, _metrics, _log));
             LogAdded(_log, added.Name);
         }
+
+        (_complaint, _present) = (complaints.Count > 0 ? complaints[0] : null, [.. _queues.Values]);
     }
 
     [LoggerMessage(5510, LogLevel.Warning, "{Complaint}")]

@@ -15,9 +15,11 @@ using Cluster.Api.Server.Metrics;
 using Cluster.Api.Server.Page;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Fencing.Driver;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Options;
 
 namespace Cluster.Api.Server.Hosting;
 
@@ -73,6 +75,13 @@ internal static class ApiHost
         var connections = new ConnectionGate(api.MaxConnections);
         builder.WebHost.ConfigureKestrel(options => Configure(options, api, certificate, limits, connections));
         builder.WebHost.UseSockets(options => Configure(options, sockets, limits));
+        if (sockets is { TcpTrouble: not null })
+        {
+            builder.Services.AddSingleton<IConnectionListenerFactory>(services => new LateListener(
+                sockets,
+                new(services.GetRequiredService<IOptions<SocketTransportOptions>>(), services.GetRequiredService<ILoggerFactory>())));
+        }
+
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(3));
         builder.Services.AddSingleton<IHostLifetime, NoHostLifetime>();
         builder.Services.ConfigureHttpJsonOptions(options =>

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Cluster.Api.Server.Configuration;
+using Cluster.Api.Server.Hooks;
 using Cluster.Api.Server.Joining;
 using Cluster.Fencing;
+using Cluster.Runtime;
 using Cluster.Transport.Security;
 
 namespace Cluster.Api.Server.Hosting;
@@ -44,7 +46,18 @@ internal sealed partial class Daemon
     public async Task<IReadOnlyList<string>> CheckAsync()
     {
         List<string> errors = [.. MissingSecrets().Select(missing => $"{_configuration.File}: {missing.Key}: {missing.Why}")];
+        errors.AddRange(await TryPartsAsync().ConfigureAwait(false));
         List<string> warnings = [.. _configuration.Warnings];
+        if (_configuration.Hooks is { } hooks)
+        {
+            warnings.AddRange(HookFolder.Scan(hooks.Directory).Complaints.Select(text => $"{_configuration.File}: hooks: {text}"));
+        }
+
+        if (DataFolders.EngineRefusal(_configuration.DataDirectory, _configuration.Cluster, _configuration.Engine) is { } refusal)
+        {
+            errors.Add($"{_configuration.File}: {refusal}");
+        }
+
         foreach (FenceDevice device in _configuration.Devices)
         {
             FenceDeviceFindings findings = await _fencing.Registry.CheckExistingAsync(device, _fencing.Secrets, CancellationToken.None).ConfigureAwait(false);

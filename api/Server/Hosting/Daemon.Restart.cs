@@ -10,14 +10,14 @@ internal sealed partial class Daemon
     /// <summary>Outlasts the limits of the API (3 s), and of hooks and the collector (5 s), which end side by side.</summary>
     private static readonly TimeSpan s_servicesTimeout = TimeSpan.FromSeconds(7);
 
-    private readonly TaskCompletionSource _handedOver = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _handedOver = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Restarter? _restarter;
 
     /// <summary>Completes when the watchdog is not petted any more: the next daemon must start at once.</summary>
     public Task HandedOver => _handedOver.Task;
 
     /// <summary>Restarts in place if it serves and can; otherwise logs why not, and goes on.</summary>
-    public void AskForRestart() => _ = _restarter?.AskAsync(isDry: false);
+    public void AskForRestart() => _ = (_fallback ?? this)._restarter?.AskAsync(isDry: false);
 
     /// <summary>
     /// Waits for the services to end while the node still runs and pets its watchdog, and hands over last. Calls the restart off

@@ -1,3 +1,4 @@
+using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.History;
@@ -50,16 +51,21 @@ internal sealed partial class Daemon
             },
             _fencing,
             _policy,
-            guard);
+            guard)
+        {
+            Parts = _parts,
+        };
         Task fencing = new FenceFollower(_fencing, cluster, () => runtime.NextApplied, Identities(), loggers.CreateLogger<FenceFollower>()).RunAsync(following.Token);
-        await using ArchiveKeeper? archive = ArchiveKeeper.Of(_configuration, loggers);
+        await using ArchiveKeeper? archive = OpenArchive(loggers);
         // One log for both: the last registration of a service is the one that counts, and the container does not dispose what it did not make.
         await using WebApplication app = ApiHost.Build(
             _configuration.Api, _credentials, cluster, new ApiLimits(), logging => logging.Services.AddSingleton(loggers), _material, leaving, _fencing, archive?.Questions, levels, sockets, _configuration.Settings);
         Task reports = app.Services.GetRequiredService<ReportExchange>().RunAsync(runtime, _configuration, following.Token);
         await app.StartAsync(hurry).ConfigureAwait(false);
-        await using var hooks = new DisposedOnce(Hooks(cluster, loggers));
-        Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
+        HookService? hookService = Hooks(cluster, loggers);
+        await using var hooks = new DisposedOnce(hookService);
+        _parts.Watch(AttentionCauses.HookFailed, () => hookService?.Trouble);
+        Task archiving = archive?.RunAsync(cluster, _parts, following.Token) ?? Task.CompletedTask;
         runtime.AnswerDaemons(Locks.OrphanWatch.Topic, (_, cancellation) => cluster.Orphans.AnswerAsync(cancellation));
         runtime.AnswerDaemons(PeerFindings.Topic, (_, cancellation) => cluster.AnswerFindingsAsync(cancellation));
         runtime.StartSelfTests(following.Token);
@@ -72,7 +78,12 @@ internal sealed partial class Daemon
             runtime, app.Services.GetRequiredService<ShutdownNotice>(), leaving.Ask, log, following.Token);
         Task differences = Settings.FileSettingsWarning.RunAsync(_configuration, runtime, log, following.Token);
         _restarter = restarter;
-        LogServing(log, string.Join(", ", app.Urls));
+        LogServing(log, sockets.TcpTrouble is null ? string.Join(", ", app.Urls) : _configuration.Api.Socket);
+        foreach (AttentionDocument item in _parts.Items.Where(item => item.Cause != AttentionCauses.ReloadFailed))
+        {
+            LogPartFailed(log, item.Problem);
+        }
+
         serving([.. app.Urls]);
         manager.Ready(Standing(runtime));
         Task spans = FailoverSpans.FollowAsync(_configuration, cluster, () => runtime.Status.Log.IsLeader, following.Token);

@@ -1,3 +1,4 @@
+using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
@@ -37,6 +38,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         _pod = pod;
         (_credentials, _plugIns, _means) = (credentials, plugIns, means);
         _configuration = configuration;
+        _parts = new(configuration.Self.Name);
         _fencing = fencing;
         _levels = new DeviceLevels(fencing.FileDevices);
         _levels.Know(configuration.Nodes.Select(node => (new NodeId(node.Id), node.Name)));
@@ -84,15 +86,78 @@ internal sealed partial class Daemon : IAsyncDisposable
     /// <returns>True when the node left in good order, was no member, or stays one for <c>--hand-over</c>; false when the cluster will declare it down and fence it, unless it has <see cref="HandedOver"/>.</returns>
     public async Task<bool> RunAsync(Action<IReadOnlyCollection<string>> serving, Task stop, CancellationToken hurry)
     {
+        using ServiceStatus manager = ServiceStatus.Take();
+        return await StartAndServeAsync(manager, armed: null, serving, stop, hurry).ConfigureAwait(false);
+    }
+
+    /// <remarks>A watchdog that the trial of a reload has <paramref name="armed"/> stays that daemon's to dispose.</remarks>
+    private async Task<bool> StartAndServeAsync(
+        ServiceStatus manager, NodeGuard? armed, Action<IReadOnlyCollection<string>> serving, Task stop, CancellationToken hurry)
+    {
         using var levels = new LogLevelSwitch(_configuration.LogLevel, TimeProvider.System);
-        using Exporting? exporting = Exporting.For(_configuration, _fencing.Secrets);
-        using ILoggerFactory loggers = LoggerFactory.Create(logging =>
-        {
-            DaemonLog.Configure(logging, levels, _configuration.LogFormat);
-            exporting?.AddTo(logging);
-        });
+        ILoggerFactory opened = OpenLog(levels, out Exporting? collector);
+        using Exporting? exporting = collector;
+        using ILoggerFactory loggers = opened;
         ILogger log = loggers.CreateLogger<Daemon>();
-        exporting?.Start(log);
+        WatchTelemetry(exporting);
+        Announce(loggers, log);
+        NodeGuard? guard = armed;
+        try
+        {
+            if (!await AwaitPrerequisitesAsync(manager, log, stop).ConfigureAwait(false))
+            {
+                return true;
+            }
+
+            // Before anything is promised to the others: a socket that is taken then costs nothing but this start.
+            using ListenSockets sockets = ListenSockets.Open(_configuration.Api);
+            RequireChangedAddress(sockets);
+            _parts.Watch(AttentionCauses.ApiNotListening, () => sockets.TcpTrouble);
+            using IDisposable names = DeviceHosts.Keep(_fencing);
+            using var meters = new FenceMeters(_fencing);
+            var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger(FenceDriver.LogCategory)) { Cluster = _configuration.Cluster };
+            string? bootId = Environment.GetEnvironmentVariable(BootIdVariable) is { Length: > 0 } given ? given : null;
+            guard ??= NodeGuard.Arm(_configuration, _means, bootId, loggers);
+            var restarter = new Restarter(_configuration, guard, _means.ReadNextVersion, log);
+            await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, restarter, driver, log), driver, loggers, hurry).ConfigureAwait(false);
+            await RequireLeaseAsync(runtime, guard, stop).ConfigureAwait(false);
+            _former = null;
+            try
+            {
+                return await ServeAsync(runtime, guard, restarter, exporting, sockets, levels, loggers, manager, serving, stop, hurry).ConfigureAwait(false);
+            }
+            catch when (!HandedOver.IsCompleted)
+            {
+                // Whatever keeps it from serving is no reason to have the node fenced, or its machine reset.
+                bool left = await runtime.StopAsync(hurry).ConfigureAwait(false);
+                guard?.Stop(inOrder: left);
+                throw;
+            }
+        }
+        catch (Exception error) when (_former is { } former && error is not OperationCanceledException)
+        {
+            await EndFencingAsync().ConfigureAwait(false);
+            await using Daemon fallback = CreateFallback(former, error, _means);
+            (fallback._handedOver, _fallback) = (_handedOver, fallback);
+            return await fallback.StartAndServeAsync(manager, guard, serving, stop, hurry).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (armed is null)
+            {
+                guard?.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Logs what is worth a look in the configuration.</summary>
+    private void Announce(ILoggerFactory loggers, ILogger log)
+    {
+        if (_reloadFailure is { } failure)
+        {
+            LogReloadFailed(log, failure.Message);
+        }
+
         _plugIns?.LogTo(loggers.CreateLogger<PlugInProcess>());
         foreach ((string key, string why, string consequence) in MissingSecrets())
         {
@@ -116,43 +181,16 @@ internal sealed partial class Daemon : IAsyncDisposable
                 LogTargetToCome(log, device.Name, target);
             }
         }
-
-        using ServiceStatus manager = ServiceStatus.Take();
-        if (!await new Prerequisites(_configuration, _means).WaitAsync(manager, log, stop).ConfigureAwait(false))
-        {
-            return true;
-        }
-
-        // Before anything is promised to the others: a port that is taken then costs nothing but this start.
-        using ListenSockets sockets = ListenSockets.Open(_configuration.Api);
-        using IDisposable names = DeviceHosts.Keep(_fencing);
-        using var meters = new FenceMeters(_fencing);
-        var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger(FenceDriver.LogCategory)) { Cluster = _configuration.Cluster };
-        string? bootId = Environment.GetEnvironmentVariable(BootIdVariable) is { Length: > 0 } given ? given : null;
-        using NodeGuard? guard = NodeGuard.Arm(_configuration, _means, bootId, loggers);
-        var restarter = new Restarter(_configuration, guard, _means.ReadNextVersion, log);
-        await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, restarter, driver, log), driver, loggers, hurry).ConfigureAwait(false);
-        try
-        {
-            return await ServeAsync(runtime, guard, restarter, exporting, sockets, levels, loggers, manager, serving, stop, hurry).ConfigureAwait(false);
-        }
-        catch when (!HandedOver.IsCompleted)
-        {
-            // Whatever keeps it from serving is no reason to have the node fenced, or its machine reset.
-            bool left = await runtime.StopAsync(hurry).ConfigureAwait(false);
-            guard?.Stop(inOrder: left);
-            throw;
-        }
     }
 
     /// <summary>A start that fails has held nothing: the machine is not reset for it.</summary>
-    private static async Task<NodeRuntime> StartAsync(NodeGuard? guard, NodeRuntimeOptions options, IFenceDriver driver, ILoggerFactory loggers, CancellationToken hurry)
+    private async Task<NodeRuntime> StartAsync(NodeGuard? guard, NodeRuntimeOptions options, IFenceDriver driver, ILoggerFactory loggers, CancellationToken hurry)
     {
         try
         {
             return await NodeRuntime.StartAsync(options, driver, loggers, hurry).ConfigureAwait(false);
         }
-        catch
+        catch when (_former is null)
         {
             guard?.StartFailed();
             throw;

@@ -80,20 +80,25 @@ internal static class DaemonCommand
                 result.AddError("--check-release can't be combined with --restart or --after-exit.");
             }
         });
-        root.SetAction((result, _) => result.GetValue(afterExit)
-            ? Task.FromResult(GuardHost.AfterExit(GuardMeans.Machine, ReportCritical) ? 0 : Failed)
-            : RunAsync(
-                result.GetRequiredValue(config),
-                loaded => loaded with
-                {
-                    LogLevel = result.GetValue(level) is { } word ? ConfigurationFile.LogLevelWords[word] : loaded.LogLevel,
-                    HandsOver = result.GetValue(handOver),
-                    StopSocket = result.GetValue(stopSocket) is { } path ? Path.GetFullPath(path) : null,
-                },
-                configuration => result.GetValue(release) is { } version ? CheckReleaseAsync(configuration, version)
-                    : result.GetValue(restart) ? RestartAsync(configuration, isDry: result.GetValue(check))
-                    : result.GetValue(check) ? CheckAsync(configuration)
-                    : ServeAsync(configuration)));
+        root.SetAction((result, _) =>
+        {
+            string file = result.GetRequiredValue(config);
+            return result.GetValue(afterExit)
+                ? Task.FromResult(GuardHost.AfterExit(GuardMeans.Machine, ReportCritical) ? 0 : Failed)
+                : RunAsync(() => result.GetValue(release) is { } version ? CheckReleaseAsync(Load(), version)
+                    : result.GetValue(restart) ? RestartAsync(Load(), isDry: result.GetValue(check))
+                    : result.GetValue(check) ? CheckAsync(Load())
+                    : ServeAsync(Load, FormerConfiguration.Take(text => WithOptions(ConfigurationFile.Parse(text, file)))));
+
+            DaemonConfiguration Load() => WithOptions(ConfigurationFile.Load(file));
+
+            DaemonConfiguration WithOptions(DaemonConfiguration loaded) => loaded with
+            {
+                LogLevel = result.GetValue(level) is { } word ? ConfigurationFile.LogLevelWords[word] : loaded.LogLevel,
+                HandsOver = result.GetValue(handOver),
+                StopSocket = result.GetValue(stopSocket) is { } path ? Path.GetFullPath(path) : null,
+            };
+        });
         return root;
     }
 
@@ -112,12 +117,11 @@ internal static class DaemonCommand
     private static void ReportCritical(string line) =>
         Console.Error.WriteLine(Environment.GetEnvironmentVariable("JOURNAL_STREAM") is null ? line : $"<2>{line}");
 
-    private static async Task<int> RunAsync(
-        string file, Func<DaemonConfiguration, DaemonConfiguration> applyOptions, Func<DaemonConfiguration, Task<int>> run)
+    private static async Task<int> RunAsync(Func<Task<int>> run)
     {
         try
         {
-            return await run(applyOptions(ConfigurationFile.Load(file))).ConfigureAwait(false);
+            return await run().ConfigureAwait(false);
         }
         catch (ConfigurationException error)
         {
@@ -184,12 +188,19 @@ internal static class DaemonCommand
             return isDry && problem.IsTemporary ? TryAgain : Failed;
         }
 
+        if (!isDry && !await ReloadOutcome.ReportAsync(configuration, Console.Error).ConfigureAwait(false))
+        {
+            return Failed;
+        }
+
         await Console.Out.WriteLineAsync(isDry ? "clusterd can restart and keep its members" : "clusterd has restarted and kept its members").ConfigureAwait(false);
         return 0;
     }
 
-    private static async Task<int> ServeAsync(DaemonConfiguration configuration)
+    private static async Task<int> ServeAsync(Func<DaemonConfiguration> load, DaemonConfiguration? former)
     {
+        // A reload keeps the watchdog as it is.
+        DaemonConfiguration configuration = former ?? load();
         var program = new OwnProgram();
         using var signals = new StopSignals(TimeProvider.System);
         OwnProgram.AcceptSignals();
@@ -199,13 +210,14 @@ internal static class DaemonCommand
         }
 
         MemoryLock.Engage();
-        Daemon daemon = Daemon.Create(configuration);
+        Daemon daemon = former is null ? Daemon.Create(configuration) : Daemon.CreateAfter(former, load, GuardMeans.Machine);
         signals.RestartAsked = daemon.AskForRestart;
         Task<bool> running = RunToEndAsync(daemon, signals);
         await Task.WhenAny(running, daemon.HandedOver).ConfigureAwait(false);
         if (daemon.HandedOver.IsCompleted)
         {
             await ((Task)running).WaitAsync(s_exitTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            FormerConfiguration.Leave(daemon.InUse);
             program.ExecuteAgain(signals.Stop);
         }
 

@@ -20,26 +20,40 @@ internal sealed class ListenSockets : IDisposable
     /// <inheritdoc cref="SendBufferBytes"/>
     private const int ReceiveBufferBytes = 16 * 1024;
 
-    private readonly Socket _tcp;
+    private readonly ApiConfiguration _api;
     private readonly Socket _unix;
+    private volatile Socket? _tcp;
+    private volatile string? _tcpTrouble;
 
-    private ListenSockets(Socket tcp, Socket unix) => (_tcp, _unix) = (tcp, unix);
+    private ListenSockets(ApiConfiguration api, Socket unix) => (_api, _unix) = (api, unix);
 
-    /// <summary>Takes both addresses of the API, so that nothing can be in its way any more.</summary>
-    /// <exception cref="IOException">One can't be had.</exception>
+    /// <summary>Why the TCP address is not taken; null once it is.</summary>
+    public string? TcpTrouble => _tcpTrouble;
+
+    /// <summary>Takes the Unix socket, and the TCP address if it can be had.</summary>
+    /// <exception cref="IOException">The Unix socket can't be had.</exception>
     public static ListenSockets Open(ApiConfiguration api)
     {
-        Socket tcp = Listen(AddressOf(api), "Set api.listen to an address of this machine and a free port");
+        SocketFileAt(api.Socket).Prepare();
+        var sockets = new ListenSockets(api, Listen(new UnixDomainSocketEndPoint(api.Socket), "Set api.socket to another path"));
+        sockets.TryTakeTcp();
+        return sockets;
+    }
+
+    /// <summary>To be called only while the address is not taken. Blocks during a lookup.</summary>
+    public bool TryTakeTcp()
+    {
         try
         {
-            SocketFileAt(api.Socket).Prepare();
-            return new ListenSockets(tcp, Listen(new UnixDomainSocketEndPoint(api.Socket), "Set api.socket to another path"));
+            _tcp = Listen(AddressOf(_api), "api.listen must be an address of this machine with a free port");
+            _tcpTrouble = null;
         }
-        catch
+        catch (IOException error)
         {
-            tcp.Dispose();
-            throw;
+            _tcpTrouble = error.Message;
         }
+
+        return _tcp is not null;
     }
 
     /// <summary>The API's TCP address. Blocks during a lookup.</summary>
@@ -56,7 +70,7 @@ internal sealed class ListenSockets : IDisposable
     };
 
     /// <summary>The socket for an endpoint of the API; the web server closes it when it ends.</summary>
-    public Socket At(EndPoint endpoint) => endpoint is UnixDomainSocketEndPoint ? _unix : _tcp;
+    public Socket At(EndPoint endpoint) => endpoint is UnixDomainSocketEndPoint ? _unix : _tcp!;
 
     /// <summary>
     /// Binds; the web server listens afterwards. A Unix socket is restricted in between, while nobody can connect to it yet: at no moment
@@ -80,7 +94,7 @@ internal sealed class ListenSockets : IDisposable
 
     public void Dispose()
     {
-        _tcp.Dispose();
+        _tcp?.Dispose();
         _unix.Dispose();
     }
 

@@ -12,6 +12,9 @@ internal sealed partial class ExportWatch(Uri endpoint, string signal)
 
     public string Signal => signal;
 
+    /// <summary>Why the last delivery has failed; null if it has not.</summary>
+    public string? Trouble => Volatile.Read(ref _trouble) is { } why ? $"the collector does not accept {signal}: {why}" : null;
+
     /// <summary>Where it is said; known only after the log was set up, which sends there too.</summary>
     public ILogger? Log { get; set; }
 

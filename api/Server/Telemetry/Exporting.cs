@@ -34,6 +34,9 @@ internal sealed class Exporting : IDisposable
         _logWatch = new ExportWatch(configuration.Endpoint, "logs");
     }
 
+    /// <inheritdoc cref="ExportWatch.Trouble"/>
+    public string? Trouble => _traceWatch.Trouble ?? _logWatch.Trouble;
+
     /// <summary>What a daemon's configuration asks for; null where nothing is sent anywhere, or can't be because its secret can't be read.</summary>
     public static Exporting? For(DaemonConfiguration configuration, ISecretSource secrets)
     {

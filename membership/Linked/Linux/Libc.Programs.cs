@@ -8,6 +8,9 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int execv(string path, string?[] arguments);
 
+    [LibraryImport(Library, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int memfd_create(string name, uint flags);
+
     [LibraryImport(Library, SetLastError = true)]
     public static partial int execve(
         ReadOnlySpan<byte> terminatedPath, ReadOnlySpan<nint> arguments, ReadOnlySpan<nint> variables);

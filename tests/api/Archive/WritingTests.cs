@@ -26,6 +26,27 @@ public sealed class WritingTests(PostgresFixture postgres)
         Assert.Equal("silent", await archive.SqlAsync("select document::json->'data'->>'reason' from history where log_index = 40"));
     }
 
+    [Theory]
+    [InlineData("LATIN1")]
+    [InlineData("WIN1251")]
+    public async Task A_name_that_the_encoding_lacks_is_stored_and_found(string encoding)
+    {
+        await using TestArchive archive = postgres.New();
+        string name = $"in_{encoding.ToLowerInvariant()}";
+        await archive.SqlAsync($"create database {name} encoding '{encoding}' locale 'C' template template0");
+        await using var database =
+            new ArchiveDatabase(archive.Options with { Connection = $"{archive.Options.Connection};Database={name}" });
+        var writer = new ArchiveWriter(database, 1);
+
+        ArchiveHead head = await writer.AppendAsync(await writer.OpenAsync(default), FakeHistory.Some(1, 1), default);
+        var first = new KnownRow($"{head.Archive:D}", head.Row, head.Hash);
+        head = await writer.AppendAsync(head, [FakeHistory.Event(2, reason: "\u0141ucja \u00E9 \U0001F527")], default);
+
+        var query = new HistoryQuery { Text = "\u0141ucja \u00E9", Limit = 10 };
+        Assert.Single((await new ArchiveReader(database).ReadAsync(query, default)).Entries);
+        Assert.True(await new ChainChecker(database).FollowsAsync(first, head, 10, default));
+    }
+
     [Fact]
     public async Task A_writer_that_was_deposed_is_refused_by_the_database()
     {

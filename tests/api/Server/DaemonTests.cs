@@ -171,23 +171,6 @@ public sealed class DaemonTests
     }
 
     [Fact]
-    public async Task An_api_port_that_is_taken_ends_the_program_with_what_to_do_and_no_stack_trace()
-    {
-        await using var nodes = new ProcessNodes(1);
-        using var taken = new TcpListener(IPAddress.Loopback, 0);
-        taken.Start();
-        string file = nodes.Configure(0);
-        string text = await File.ReadAllTextAsync(file);
-        await File.WriteAllTextAsync(file, text.Replace("127.0.0.1:0", $"127.0.0.1:{((IPEndPoint)taken.LocalEndpoint).Port}", StringComparison.Ordinal));
-        using ClusterdProcess process = ClusterdProcess.Start("--config", file);
-        (int code, string error) = await process.EndAsync();
-        Assert.Equal(1, code);
-        Assert.Contains("the API can't listen on 127.0.0.1", error, StringComparison.Ordinal);
-        Assert.Contains("Set api.listen", error, StringComparison.Ordinal);
-        Assert.DoesNotContain("   at ", error, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_node_that_fails_after_it_has_joined_leaves_and_is_not_fenced()
     {
         await using var nodes = new ProcessNodes(3) { Hosted = [0, 1], Extra = ProcessNodes.WanWithoutTolerance };

@@ -156,10 +156,9 @@ public sealed class GuardTests : IDisposable
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_is_no_reason_for_a_reset()
+    public async Task A_socket_that_is_taken_is_no_reason_for_a_reset()
     {
-        using var taken = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, _api);
-        taken.Start();
+        await File.WriteAllTextAsync(_folder["api.sock"], "not a socket");
         var device = new TellingWatchdog();
 
         await Assert.ThrowsAnyAsync<IOException>(() => Run(device, Task.CompletedTask, CancellationToken.None));

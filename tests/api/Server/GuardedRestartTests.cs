@@ -104,6 +104,31 @@ public sealed class GuardedRestartTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reload_that_fails_with_the_watchdog_armed_goes_back_and_resets_nothing()
+    {
+        await using Daemon first = Create();
+        Task<bool> running = await StartAsync(first, new TaskCompletionSource().Task);
+        await UntilRestartIsPossibleAsync();
+        first.AskForRestart();
+        await Eventually.Ends(running, "the first daemon to end");
+        using var taken = new TcpListener(System.Net.IPAddress.Loopback, FreePorts.Take());
+        taken.Start();
+        string changed = first.InUse.Text.Replace($"127.0.0.1:{_peer}", $"{taken.LocalEndpoint}", StringComparison.Ordinal);
+        int pets = _device.Pets;
+
+        var stop = new TaskCompletionSource();
+        await using Daemon second = Daemon.CreateAfter(
+            first.InUse, () => ConfigurationFile.Parse(changed, first.InUse.File), _machine.Means((_, _) => _device));
+        running = await StartAsync(second, stop.Task);
+        await UntilStatusHasAsync("reload-failed");
+        await Eventually.Holds(() => _device.Pets > pets, "a pet");
+
+        stop.SetResult();
+        Assert.True(await Eventually.Ends(running, "the second daemon to end"));
+        Assert.Equal((true, 0), (_device.IsDisarmed, _machine.Stops));
+    }
+
+    [Fact]
     public async Task Dry_runs_wait_for_each_other()
     {
         var stop = new TaskCompletionSource();

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Archive.Keeping;
 
-/// <summary>How archiving goes, for metrics. Written by one task, read by all.</summary>
+/// <summary>How archiving goes, for metrics and the status. Written by one task, read by all.</summary>
 public sealed class ArchiveStatus
 {
     private long _rows;
@@ -8,6 +8,7 @@ public sealed class ArchiveStatus
     private long _gaps;
     private long _breaks;
     private volatile Lag? _lag;
+    private volatile string? _trouble;
 
     /// <summary>Rows that this node has archived since it started.</summary>
     public long Rows => Volatile.Read(ref _rows);
@@ -23,6 +24,13 @@ public sealed class ArchiveStatus
 
     /// <summary>What waits; null on a node that does not lead and so does not archive.</summary>
     public Lag? Waiting => _lag;
+
+    /// <summary>Why the last try has failed; null once one has succeeded, and on a node that does not lead.</summary>
+    public string? Trouble
+    {
+        get => _trouble;
+        internal set => _trouble = value;
+    }
 
     internal void Archived(long rows) => Interlocked.Add(ref _rows, rows);
 

@@ -40,6 +40,13 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
                     Status.Failed();
                 }
 
+                // A change of leader and a lack of quorum are no fault of the archive.
+                Status.Trouble = error switch
+                {
+                    ArchiveException { Fault: ArchiveFault.Moved or ArchiveFault.Deposed } or TimeoutException => Status.Trouble,
+                    ArchiveException => error.Message,
+                    _ => "an internal error, which the daemon's log shows",
+                };
                 Tell(error);
                 await PauseAsync(stop).ConfigureAwait(false);
             }
@@ -66,6 +73,7 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         SourceStanding standing = await StandAsync(_reached, stop).ConfigureAwait(false);
         if (standing.LeadsTerm is not { } term)
         {
+            Status.Trouble = null;
             return;
         }
 
@@ -109,7 +117,7 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
             ArchiveHead next = await WriteAsync(writer, head, standing, stop).ConfigureAwait(false);
             marker.Archived(next.Row - head.Row);
             Status.Archived(next.Row - head.Row);
-            head = next;
+            (head, Status.Trouble) = (next, null);
 
             // Whoever catches up rests for as long as it has worked: it takes half of a processor at most.
             await Task.Delay(time.GetElapsedTime(began), time, stop).ConfigureAwait(false);
@@ -201,6 +209,7 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
     private void Recovered()
     {
         _backoff.Reset();
+        Status.Trouble = null;
         if (_trouble is not null)
         {
             _trouble = null;

@@ -35,7 +35,7 @@ public sealed class ArchiveReader(ArchiveDatabase database)
     {
         await using NpgsqlCommand command = connection.CreateCommand();
         var text = new StringBuilder("select log_index, ordinal, part, document from history where listed");
-        foreach ((string condition, NpgsqlParameter[] values) in Conditions(query))
+        foreach ((string condition, NpgsqlParameter[] values) in Conditions(Repertoire.Of(connection).Fit(query)))
         {
             // "?" stands for the next parameter.
             string[] pieces = condition.Split('?');

@@ -16,9 +16,10 @@ internal static class RowCopy
     {
         long row = head.Row;
         byte[] hash = head.Hash.ToArray();
+        Repertoire repertoire = Repertoire.Of(connection);
         await using (NpgsqlBinaryImporter copy = await connection.BeginBinaryImportAsync(Statement, cancellation).ConfigureAwait(false))
         {
-            foreach (HistoryRecord record in records)
+            foreach (HistoryRecord record in records.Select(repertoire.Fit))
             {
                 row++;
                 hash = ChainHash.Next(hash, row, record);

@@ -40,6 +40,9 @@ internal sealed record LocalFacts
     /// <inheritdoc cref="ClusterNode.FlappingLinks"/>
     public IReadOnlyList<(uint One, uint Other)> FlappingLinks { get; init; } = [];
 
+    /// <inheritdoc cref="OptionalParts"/>
+    public IReadOnlyList<AttentionDocument> FailedParts { get; init; } = [];
+
     /// <summary>What the last survey of Kubernetes has found.</summary>
     public IReadOnlyList<AttentionDocument> Kubernetes { get; init; } = [];
 

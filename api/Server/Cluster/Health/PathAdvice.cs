@@ -81,8 +81,11 @@ internal static class PathAdvice
     // A finding may be some seconds older than the state.
     private static bool StillMatters(AttentionDocument item, ClusterDocument view) =>
         ClusterIndex.Of(view).Node(item.Subject) is { State: NodeState.Up, Stale: false, Suspect: null } node
-        && (item.Cause == AttentionCauses.LinkMtu || !(node.Draining || (view.Cuts ?? []).Any(cut => cut.Node == node.Name)))
+        && (!ConcernsLocks(item) || !(node.Draining || (view.Cuts ?? []).Any(cut => cut.Node == node.Name)))
         && (item.Cause != AttentionCauses.LockdMissing || MissesLockd(node, view));
+
+    private static bool ConcernsLocks(AttentionDocument item) => item.Cause
+        is AttentionCauses.CutOff or AttentionCauses.LockdMissing or AttentionCauses.LostLockHeld or AttentionCauses.UserShare;
 
     private static bool MissesLockd(NodeDocument node, ClusterDocument view) =>
         !node.Arbiter

@@ -12,7 +12,7 @@ internal sealed partial class ExposureWatch(GuardHost host, TimeSpan interval, I
     /// <summary>So that a remedy shows soon.</summary>
     private const int SpeedUpWhileExposed = 6;
 
-    private readonly CancellationTokenSource _stop = new();
+    private CancellationTokenSource _stop = new();
     private volatile WatchdogExposure _current;
 
     /// <summary>What was last found.</summary>
@@ -26,6 +26,13 @@ internal sealed partial class ExposureWatch(GuardHost host, TimeSpan interval, I
     {
         CancellationToken stop = _stop.Token;
         _ = Task.Run(() => RunAsync(announce, stop), CancellationToken.None);
+    }
+
+    /// <summary>Takes <see cref="Follow"/> back.</summary>
+    public void Unfollow()
+    {
+        using CancellationTokenSource former = Interlocked.Exchange(ref _stop, new());
+        former.Cancel();
     }
 
     public void Stop() => _stop.Cancel();

@@ -137,6 +137,7 @@ internal sealed partial class Restarter(
 
         string? changed = (next.Cluster, next.Self.Id) != (configuration.Cluster, configuration.Self.Id) ? "cluster or node"
             : next.DataDirectory != configuration.DataDirectory ? "dataDirectory"
+            : next.Engine != configuration.Engine ? "consensus.engine"
             : next.MemberSocket != configuration.MemberSocket ? "members.socket"
             : NodeGuard.Describe(next) != NodeGuard.Describe(configuration) ? "watchdog or poisonPill"
             : null;

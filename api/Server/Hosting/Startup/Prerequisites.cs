@@ -68,7 +68,6 @@ internal sealed partial class Prerequisites(DaemonConfiguration configuration, G
         string?[] answers = await Task.WhenAll(
             LookAsync("dataDirectory", () => new DataMount().Missing(data) is { } point ? $"the mount of {point}" : null),
             LookAsync("nodes", () => OwnAddress.Missing(configuration.Self.Addresses[0], data, NameCache.Shared)),
-            LookAsync("api.listen", MissingApiAddress),
             LookAsync("watchdog", MissingWatchdog),
             LookAsync("poisonPill.devices", MissingDisks)).ConfigureAwait(false);
         return string.Join(" and for ", answers.OfType<string>()) is { Length: > 0 } missing ? missing : null;
@@ -88,18 +87,6 @@ internal sealed partial class Prerequisites(DaemonConfiguration configuration, G
         catch (TimeoutException)
         {
             return $"a disk or name server that does not answer ({key})";
-        }
-    }
-
-    private string? MissingApiAddress()
-    {
-        try
-        {
-            return OwnAddress.Missing(ListenSockets.AddressOf(configuration.Api).Address);
-        }
-        catch (IOException)
-        {
-            return $"the name {configuration.Api.ListenName}, which can't be resolved";
         }
     }
 
