@@ -103,7 +103,7 @@ public static class MachineWarnings
                 ? $"the certificate of {owner} has expired: callers refuse it"
                 : Invariant($"the certificate of {owner} expires in {days:0.0} days"),
             $"where the CA is, run 'clusterctl pki renew-all --ca DIR --ssh root@{node}', or 'clusterctl pki renew' for a "
-                + "separate certificate of the API; nothing is restarted");
+                + "separate certificate of the API; nothing is restarted. If a CA of its chain expires first, replace that");
 
     private static WarningDocument PlainLinks(string nodes) => new(
         WarningCauses.PlainLinks,

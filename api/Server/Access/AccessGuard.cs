@@ -30,7 +30,10 @@ internal sealed class AccessGuard(RequestDelegate next, CallerReader callers, Ap
         if (caller.Role is not { } role || role < needed)
         {
             audit.Denied(context.Request, caller, needed);
-            throw AccessProblems.Denied(context.Request, caller, needed);
+            throw caller.Name.Length == 0 && callers.RefusalOfCertificate(context) is { } refusal
+                ? AccessProblems.NotAuthenticated(
+                    $"The client certificate is refused: {refusal}. Ask an admin for a new one: clusterctl pki user.")
+                : AccessProblems.Denied(context.Request, caller, needed);
         }
 
         if (needed == ApiRole.Viewer)

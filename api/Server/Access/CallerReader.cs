@@ -24,6 +24,13 @@ internal sealed class CallerReader(ICluster cluster, ApiConfiguration api, Clien
             ? new Caller(proven.Name, proven.Role, Origin(context))
             : new Caller("", IsLocal(context) ? ApiRole.Admin : api.Anonymous, Origin(context));
 
+    /// <summary>Why the request's certificate proves nobody; null if it has none, or a good one.</summary>
+    public string? RefusalOfCertificate(HttpContext context)
+    {
+        _ = authorities.Find(CertificateOf(context), out string? refusal);
+        return refusal;
+    }
+
     /// <summary>Ends an answer that has no end of its own when the token or certificate that it was asked with is good no more.</summary>
     /// <param name="context">The request.</param>
     /// <param name="period">How often it is looked.</param>

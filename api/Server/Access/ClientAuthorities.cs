@@ -47,12 +47,26 @@ internal sealed partial class ClientAuthorities
     }
 
     /// <summary>Whom a certificate proves, and what they may do; null for nobody: it is another CA's, another cluster's, a node's, or its time is over.</summary>
-    public (string Name, ApiRole Role)? Find(X509Certificate2? certificate) =>
-        certificate is not null && _authorities is not null
-        && UserName.Of(certificate, _authorities.Current, DateTimeOffset.UtcNow) is { } user && user.ClusterId == _cluster
-        && Enum.TryParse(user.Role, ignoreCase: true, out ApiRole role) && Enum.IsDefined(role)
-            ? (user.User, role)
-            : null;
+    public (string Name, ApiRole Role)? Find(X509Certificate2? certificate) => Find(certificate, out _);
+
+    /// <summary>The same, with the reason why a certificate that was shown proves nobody.</summary>
+    public (string Name, ApiRole Role)? Find(X509Certificate2? certificate, out string? refusal)
+    {
+        refusal = null;
+        if (certificate is null || _authorities is null
+            || UserName.Of(certificate, _authorities.Current, DateTimeOffset.UtcNow, out refusal) is not { } user)
+        {
+            return null;
+        }
+
+        if (user.ClusterId == _cluster && Enum.TryParse(user.Role, ignoreCase: true, out ApiRole role) && Enum.IsDefined(role))
+        {
+            return (user.User, role);
+        }
+
+        refusal = user.ClusterId == _cluster ? $"its role '{user.Role}' is none of the API" : $"it is for cluster {user.ClusterId}";
+        return null;
+    }
 
     private static X509Certificate2Collection Parse(string pem)
     {

@@ -47,6 +47,9 @@ internal sealed partial class ApiCertificate
 
         // Asked for, not demanded: those who show none may have a token.
         options.ClientCertificateRequired = _files.Clients is not null;
+
+        // A resumed session does not send its intermediate certificates again.
+        options.AllowTlsResume = _files.Clients is null;
         return options;
     }
 

@@ -10,8 +10,9 @@ namespace Cluster.Transport.Security;
 /// </remarks>
 internal sealed class LoadedCredentials
 {
-    private LoadedCredentials(X509Certificate2 own, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
+    private LoadedCredentials(X509Certificate2 own, X509Certificate2Collection intermediates, X509Certificate2Collection authorities, DateTimeOffset now)
     {
+        NotAfter = PeerCertificateCheck.Follow(own, intermediates, authorities, CertificateAuthority.ClientUsage, now).NotAfter;
         Own = own;
         Authorities = authorities;
         Context = SslStreamCertificateContext.Create(own, intermediates, offline: true);
@@ -19,6 +20,9 @@ internal sealed class LoadedCredentials
 
     /// <summary>The node's certificate with its key.</summary>
     public X509Certificate2 Own { get; }
+
+    /// <summary>When it expires, or a certificate between it and its CA, or the CA's.</summary>
+    public DateTimeOffset NotAfter { get; }
 
     /// <summary>The CAs that count.</summary>
     public X509Certificate2Collection Authorities { get; }
@@ -44,7 +48,7 @@ internal sealed class LoadedCredentials
         }
 
         chain.RemoveAt(0);
-        var loaded = new LoadedCredentials(own, chain, authorities);
+        var loaded = new LoadedCredentials(own, chain, authorities, now);
         string? problem = PeerCertificateCheck.Refusal(own, chain, authorities, self, CertificateAuthority.ClientUsage, now)
             ?? PeerCertificateCheck.Refusal(own, chain, authorities, self, CertificateAuthority.ServerUsage, now);
         return problem is null

@@ -24,6 +24,16 @@ internal static class PeerCertificateCheck
         X509Certificate2Collection authorities,
         PeerName expected,
         string usage,
+        DateTimeOffset now) =>
+        Follow(certificate, sent, authorities, usage, now).Problem ?? NameProblem(certificate, expected);
+
+    /// <summary>Follows a certificate to one of the CAs, whomever it names.</summary>
+    /// <returns>Why that fails, or null; and when the first certificate on the way expires.</returns>
+    public static (string? Problem, DateTimeOffset NotAfter) Follow(
+        X509Certificate2 certificate,
+        X509Certificate2Collection? sent,
+        X509Certificate2Collection authorities,
+        string usage,
         DateTimeOffset now)
     {
         using var chain = new X509Chain { ChainPolicy = Policy(authorities, usage, now) };
@@ -34,12 +44,13 @@ internal static class PeerCertificateCheck
 
         bool good = chain.Build(certificate);
         string? problem = good ? null : Explain(certificate, chain, usage, now);
+        DateTime notAfter = chain.ChainElements.Select(each => each.Certificate).Append(certificate).Min(each => each.NotAfter);
         foreach (X509ChainElement element in chain.ChainElements)
         {
             element.Certificate.Dispose();
         }
 
-        return problem ?? NameProblem(certificate, expected);
+        return (problem, notAfter);
     }
 
     /// <summary>The rules of a chain that ends at the cluster's CA.</summary>

@@ -27,7 +27,7 @@ public sealed class PeerCredentials
     public PeerName Self { get; }
 
     /// <summary>The moment from which the present certificate is not good any more.</summary>
-    public DateTimeOffset NotAfter => Current().Own.NotAfter;
+    public DateTimeOffset NotAfter => Current().NotAfter;
 
     /// <summary>Reads and checks the files.</summary>
     /// <param name="files">The files.</param>

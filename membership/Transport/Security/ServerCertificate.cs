@@ -14,8 +14,8 @@ public sealed class ServerCertificate(string certificate, string key, string? au
     private readonly FilesInUse<Loaded> _files =
         new(authorities is null ? [certificate, key] : [authorities, certificate, key], Parse, key);
 
-    /// <summary>When the current certificate expires.</summary>
-    public DateTimeOffset NotAfter => _files.Current.Own.TargetCertificate.NotAfter;
+    /// <summary>When the current certificate expires, or one that is sent with it.</summary>
+    public DateTimeOffset NotAfter => _files.Current.NotAfter;
 
     /// <summary>The clients' current CAs; empty without their file.</summary>
     public X509Certificate2Collection Authorities => _files.Current.Authorities;
@@ -35,7 +35,11 @@ public sealed class ServerCertificate(string certificate, string key, string? au
         {
             ServerCertificateContext = _files.Current.Own,
             ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = admits,
+            RemoteCertificateValidationCallback = (sender, shown, chain, errors) =>
+            {
+                SentChains.Keep(shown as X509Certificate2, chain);
+                return admits(sender, shown, chain, errors);
+            },
 
             // The handshake builds a chain of its own, and would fetch whatever a stranger's certificate names as its issuer.
             CertificateChainPolicy = new X509ChainPolicy
@@ -62,5 +66,9 @@ public sealed class ServerCertificate(string certificate, string key, string? au
             : new Loaded(trusted, SslStreamCertificateContext.Create(own, chain, offline: true));
     }
 
-    private sealed record Loaded(X509Certificate2Collection Authorities, SslStreamCertificateContext Own);
+    private sealed record Loaded(X509Certificate2Collection Authorities, SslStreamCertificateContext Own)
+    {
+        public DateTimeOffset NotAfter { get; } =
+            Own.IntermediateCertificates.Append(Own.TargetCertificate).Min(each => each.NotAfter);
+    }
 }

@@ -24,17 +24,14 @@ public sealed record UserName(string ClusterId, string Role, string User)
     /// <param name="certificate">The certificate, of which the handshake has shown that its bearer has the key.</param>
     /// <param name="authorities">The CAs that count.</param>
     /// <param name="now">The time.</param>
-    public static UserName? Of(X509Certificate2 certificate, X509Certificate2Collection authorities, DateTimeOffset now)
+    /// <param name="refusal">Why it proves nobody; null if it proves somebody.</param>
+    public static UserName? Of(X509Certificate2 certificate, X509Certificate2Collection authorities, DateTimeOffset now, out string? refusal)
     {
-        using var chain = new X509Chain { ChainPolicy = PeerCertificateCheck.Policy(authorities, CertificateAuthority.ClientUsage, now) };
-        bool good = chain.Build(certificate);
-        foreach (X509ChainElement element in chain.ChainElements)
-        {
-            element.Certificate.Dispose();
-        }
-
-        UserName[] names = good ? [.. SubjectNames.Of(certificate).Uris.Select(TryParse).OfType<UserName>()] : [];
-        return names.Length == 1 ? names[0] : null;
+        refusal = PeerCertificateCheck
+            .Follow(certificate, SentChains.Of(certificate), authorities, CertificateAuthority.ClientUsage, now).Problem;
+        UserName[] names = refusal is null ? [.. SubjectNames.Of(certificate).Uris.Select(TryParse).OfType<UserName>()] : [];
+        refusal ??= names.Length == 1 ? null : $"it names no user (no single URI {Scheme}CLUSTER/ROLE/USER)";
+        return refusal is null ? names[0] : null;
     }
 
     /// <summary>The URI.</summary>

@@ -45,7 +45,10 @@ internal sealed class GrpcCertificates
     }
 
     /// <summary>Why a certificate for which <see cref="NameOf"/> finds no name is refused.</summary>
-    public static string Refusal => $"its certificate is missing, expired, revoked, of another CA or of another role; {Remedy}";
+    public string RefusalOf(X509Certificate2? certificate) =>
+        certificate is null
+            ? $"it has no certificate; {Remedy}"
+            : $"its certificate is not accepted, because {Judge(certificate).Refusal}; {Remedy}";
 
     /// <summary>The handshake of a new connection. A client without a valid certificate does not get as far as HTTP.</summary>
     public SslServerAuthenticationOptions HandshakeWith(EndPoint? address)
@@ -57,22 +60,24 @@ internal sealed class GrpcCertificates
     }
 
     /// <summary>The lock client that a certificate proves at the moment, or null.</summary>
-    public string? NameOf(X509Certificate2? certificate)
-    {
-        if (certificate is null)
-        {
-            return null;
-        }
+    public string? NameOf(X509Certificate2? certificate) => certificate is null ? null : Judge(certificate).Name;
 
+    private Verdict Judge(X509Certificate2 certificate)
+    {
         if (!_verdicts.TryGetValue(certificate, out Verdict? verdict) || Environment.TickCount64 >= verdict.Until)
         {
-            UserName? user =
-                _revocations.Covers(certificate) ? null : UserName.Of(certificate, _files.Authorities, DateTimeOffset.UtcNow);
-            verdict = new Verdict(user is { Role: Role } ? user.ToString() : null, Environment.TickCount64 + VerdictLastsMs);
+            string? refusal = "it was revoked";
+            UserName? user = _revocations.Covers(certificate)
+                ? null
+                : UserName.Of(certificate, _files.Authorities, DateTimeOffset.UtcNow, out refusal);
+            verdict = new Verdict(
+                user is { Role: Role } ? user.ToString() : null,
+                refusal ?? $"it has the role '{user?.Role}'",
+                Environment.TickCount64 + VerdictLastsMs);
             _verdicts.AddOrUpdate(certificate, verdict);
         }
 
-        return verdict.Name;
+        return verdict;
     }
 
     private bool Admits(X509Certificate2? certificate, EndPoint? address)
@@ -81,11 +86,11 @@ internal sealed class GrpcCertificates
         if (!isValid && Environment.TickCount64 >= Volatile.Read(ref _logAgainAt))
         {
             Volatile.Write(ref _logAgainAt, Environment.TickCount64 + LogPauseMs);
-            GrpcLog.Refused(_logger, address, Refusal);
+            GrpcLog.Refused(_logger, address, RefusalOf(certificate));
         }
 
         return isValid;
     }
 
-    private sealed record Verdict(string? Name, long Until);
+    private sealed record Verdict(string? Name, string Refusal, long Until);
 }

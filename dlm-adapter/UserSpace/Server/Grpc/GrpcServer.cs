@@ -186,7 +186,9 @@ internal sealed class GrpcServer : IAsyncDisposable
 
         return _certificates!.NameOf(context.Connection.ClientCertificate) is { } name
             ? new GrpcCaller(_self, ClientAccount.Remote(name))
-            : throw GrpcStatus.Error(StatusCode.Unauthenticated, $"the client is refused: {GrpcCertificates.Refusal}");
+            : throw GrpcStatus.Error(
+                StatusCode.Unauthenticated,
+                $"the client is refused: {_certificates.RefusalOf(context.Connection.ClientCertificate)}");
     }
 
     /// <summary>Signals are the program's own.</summary>
