@@ -14,6 +14,7 @@ public static class EngineKinds
         _ => throw new ArgumentOutOfRangeException(nameof(engine), engine.Engine, "the API has no name for this engine"),
     };
 
-    /// <summary>The traits of the engine that a document names.</summary>
-    public static EngineTraits Traits(this EngineKind kind) => EngineTraits.All.Single(engine => Of(engine) == kind);
+    /// <summary>The traits of the engine that a document names. One of a later release is taken to have no limits.</summary>
+    public static EngineTraits Traits(this EngineKind kind) =>
+        EngineTraits.All.SingleOrDefault(engine => Of(engine) == kind) ?? EngineTraits.Of(ConsensusEngine.BuiltIn);
 }

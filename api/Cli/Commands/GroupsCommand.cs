@@ -30,7 +30,7 @@ internal sealed class GroupsCommand(CommonOptions common, CliConsole console)
                 (GroupList list, string text) = await api.GetListAsync(
                     "/v1/groups", ApiJson.Default.GroupList, cancellation).ConfigureAwait(false);
                 text = filter.IsEmpty ? text : JsonSerializer.Serialize(
-                    new GroupList([.. filter.Apply(ListKinds.Groups, list.Groups)]), ApiJson.Default.GroupList);
+                    new GroupList([.. filter.Apply(ListKinds.Groups, list.Groups)]), AnswerJson.Of(ApiJson.Default.GroupList));
                 bool isStale = list.Groups.Any(GroupsScreen.WaitsForQuorum);
                 common.Show(result, console, text, () => options.Write(
                     result, console, list.Groups, (rows, isBrief) => GroupsScreen.Write(console.Rich(), rows, isBrief), isStale));

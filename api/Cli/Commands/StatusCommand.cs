@@ -77,7 +77,7 @@ internal sealed class StatusCommand(CommonOptions common, CliConsole console)
         else
         {
             ClusterDocument part = PartOf(cluster, pattern, causes);
-            text = JsonSerializer.Serialize(part, ApiJson.Default.ClusterDocument);
+            text = JsonSerializer.Serialize(part, AnswerJson.Of(ApiJson.Default.ClusterDocument));
             common.Show(result, console, text, () => StatusScreen.WritePart(console.Rich(), cluster, part));
         }
 

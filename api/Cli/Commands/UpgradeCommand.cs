@@ -102,7 +102,7 @@ internal sealed class UpgradeCommand(CommonOptions common, CliConsole console)
     private async Task<int> ShowAsync(ParseResult result, UpgradeDocument upgrade)
     {
         await console.Out.WriteLineAsync(result.GetValue(common.Json)
-            ? JsonSerializer.Serialize(upgrade, ApiJson.Default.UpgradeDocument)
+            ? JsonSerializer.Serialize(upgrade, AnswerJson.Of(ApiJson.Default.UpgradeDocument))
             : UpgradeText.Of(upgrade)).ConfigureAwait(false);
         return ExitCode.Ok;
     }

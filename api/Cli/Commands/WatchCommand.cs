@@ -75,7 +75,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
     private async Task LookAsync(ApiClient api, bool json, CancellationToken cancellation)
     {
         (ClusterDocument cluster, string text) = await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
-        string key = JsonSerializer.Serialize(cluster.WithoutRunningValues() with { Position = "" }, ApiJson.Default.ClusterDocument);
+        string key = JsonSerializer.Serialize(cluster.WithoutRunningValues() with { Position = "" }, AnswerJson.Of(ApiJson.Default.ClusterDocument));
         bool isNew = key != _key || _isLost;
         (_key, _isLost, _shownAt) = (key, false, Now);
         if (json)

@@ -121,7 +121,8 @@ internal sealed class ExportDocument
             Apart = service.Definition.Apart,
             Stopped = service.Definition.Enabled && !isUnmanaged ? null : true,
         };
-        return Spelled(JsonSerializer.SerializeToNode(spec, ApiJson.Default.ServiceSpec)!, $"service {service.Name}");
+        return Spelled(
+            JsonSerializer.SerializeToNode(spec, AnswerJson.Of(ApiJson.Default.ServiceSpec))!, $"service {service.Name}");
     }
 
     /// <summary>Files of settings and services have the API's keys, but a duration has its unit in the value.</summary>

@@ -37,7 +37,9 @@ internal sealed class NodePart(NodeReportDocument document)
     {
         try
         {
-            return document.Files.TryGetValue(file, out string? text) ? JsonSerializer.Deserialize(text, type) : default;
+            return document.Files.TryGetValue(file, out string? text)
+                ? JsonSerializer.Deserialize(text, AnswerJson.Of(type))
+                : default;
         }
         catch (JsonException)
         {

@@ -296,7 +296,7 @@ internal sealed class ApiClient : IDisposable
     {
         try
         {
-            return JsonSerializer.Deserialize(text, type) ?? throw NotADaemon();
+            return JsonSerializer.Deserialize(text, AnswerJson.Of(type)) ?? throw NotADaemon();
         }
         catch (JsonException)
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Output;
@@ -7,8 +6,7 @@ namespace Cluster.Api.Cli.Output;
 internal static class Words
 {
     public static string Of<TEnum>(TEnum value)
-        where TEnum : struct, Enum =>
-        JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+        where TEnum : struct, Enum => EnumWords.Of(value);
 
     public static string Of(FenceHoldDocument held) => held.KubeletAnswers == true ? "kubelet" : held.Kind ?? Of(held.Cause);
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
 
@@ -31,5 +30,5 @@ internal static class Advice
 
     /// <summary>An enum's value as JSON has it.</summary>
     public static string Word<T>(T value)
-        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+        where T : struct, Enum => EnumWords.Of(value);
 }

@@ -97,7 +97,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             (FenceDeviceList list, string text) = await api.GetListAsync(Path, ApiJson.Default.FenceDeviceList, cancellation).ConfigureAwait(false);
             text = filter.IsEmpty ? text : JsonSerializer.Serialize(
-                new FenceDeviceList([.. filter.Apply(ListKinds.Devices, list.Devices)]), ApiJson.Default.FenceDeviceList);
+                new FenceDeviceList([.. filter.Apply(ListKinds.Devices, list.Devices)]), AnswerJson.Of(ApiJson.Default.FenceDeviceList));
             common.Show(result, console, text, () => options.Write(result, console, list.Devices, (rows, isBrief) =>
                 FencingScreen.Write(console.Rich(), new FenceDeviceList(rows), isBrief, withProbes: isBrief || !filter.IsEmpty)));
             return ExitCode.Ok;

@@ -28,7 +28,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             (NodeList list, string text) = await api.GetListAsync("/v1/nodes", ApiJson.Default.NodeList, cancellation).ConfigureAwait(false);
             text = filter.IsEmpty ? text : JsonSerializer.Serialize(
-                new NodeList([.. filter.Apply(ListKinds.Nodes, list.Nodes)]), ApiJson.Default.NodeList);
+                new NodeList([.. filter.Apply(ListKinds.Nodes, list.Nodes)]), AnswerJson.Of(ApiJson.Default.NodeList));
             bool isStale = list.Nodes.Any(node => node.Stale);
             common.Show(result, console, text, () => options.Write(
                 result, console, list.Nodes, (rows, _) => NodesScreen.Write(console.Rich(), rows), isStale));
