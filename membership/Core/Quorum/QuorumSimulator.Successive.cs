@@ -5,8 +5,11 @@ namespace Cluster.Membership;
 /// <content>How many voters may fail one after another.</content>
 public sealed partial class QuorumSimulator
 {
-    /// <summary>A bound on the work: failures tried, times nodes looked at. A daemon answers this beside its work.</summary>
+    /// <summary>A bound on the work: failures tried, times the nodes and the numbers of a key that each looks at. A daemon answers this beside its work.</summary>
     private const long MostWork = 20_000_000;
+
+    /// <summary>Writing the three numbers of one kind costs as much as looking at so many nodes.</summary>
+    private const int KeyWork = 10;
 
     private long _work;
 
@@ -51,7 +54,7 @@ public sealed partial class QuorumSimulator
             }
 
             tried[kind[at]] = true;
-            _work += _nodes.Length;
+            _work += _nodes.Length + (KeyWork * kinds);
             if (_work > MostWork)
             {
                 return null;

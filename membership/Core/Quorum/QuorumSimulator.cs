@@ -143,40 +143,48 @@ public sealed partial class QuorumSimulator
             }
         }
 
+        int voters = voting.AsSpan().Count(true);
+        int candidate = Candidate(0, voting, running);
         for (int at = 0; at < voting.Length; at++)
         {
             // Only proof ends a vote: a node that is merely silent may still be running, and vote.
-            if (voting[at] && !running[at] && _nodes[at].CanBeFenced)
+            if (!voting[at] || running[at] || !_nodes[at].CanBeFenced)
             {
-                Unseat(at, voting, running);
+                continue;
+            }
+
+            if (voters <= _votersWanted && candidate >= 0)
+            {
+                (voting[at], voting[candidate]) = (false, true);
+                candidate = Candidate(candidate, voting, running);
+            }
+            else if (_design.LastManStanding && voters > (_design.TwoNode ? 2 : 3))
+            {
+                voting[at] = false;
+                voters--;
             }
         }
 
-        while (voting.Count(votes => votes) < _votersWanted && Candidate(voting, running) is >= 0 and int seat)
-        {
-            voting[seat] = true;
-        }
-    }
-
-    private void Unseat(int gone, bool[] voting, bool[] running)
-    {
-        int voters = voting.Count(votes => votes);
-        int candidate = voters <= _votersWanted ? Candidate(voting, running) : -1;
-        if (candidate < 0 && !(_design.LastManStanding && voters > (_design.TwoNode ? 2 : 3)))
-        {
-            return;
-        }
-
-        voting[gone] = false;
-        if (candidate >= 0)
+        for (; voters < _votersWanted && candidate >= 0; voters++)
         {
             voting[candidate] = true;
+            candidate = Candidate(candidate, voting, running);
         }
     }
 
-    /// <summary>The learner that is to vote next; -1 when there is none.</summary>
-    private int Candidate(bool[] voting, bool[] running) =>
-        Array.FindIndex([.. Enumerable.Range(0, _nodes.Length).Select(at => _nodes[at].IsLearner && running[at] && !voting[at])], fits => fits);
+    /// <summary>The learner that is to vote next, from a place on; -1 when there is none.</summary>
+    private int Candidate(int from, bool[] voting, bool[] running)
+    {
+        for (int at = from; at < _nodes.Length; at++)
+        {
+            if (_nodes[at].IsLearner && running[at] && !voting[at])
+            {
+                return at;
+            }
+        }
+
+        return -1;
+    }
 
     private bool HasMajority(bool[] voting, bool[] running) => 2 * Votes(voting, running) > Votes(voting);
 
@@ -245,9 +253,18 @@ public sealed partial class QuorumSimulator
 
     private static int Majority(int votes) => (votes / 2) + 1;
 
-    private int Votes(bool[] voting) => _nodes.Select((node, at) => voting[at] ? node.Votes : 0).Sum();
+    private int Votes(bool[] voting) => Votes(voting, voting);
 
-    private int Votes(bool[] voting, bool[] running) => _nodes.Select((node, at) => voting[at] && running[at] ? node.Votes : 0).Sum();
+    private int Votes(bool[] voting, bool[] running)
+    {
+        int votes = 0;
+        for (int at = 0; at < _nodes.Length; at++)
+        {
+            votes += voting[at] && running[at] ? _nodes[at].Votes : 0;
+        }
+
+        return votes;
+    }
 
     private bool Serves(bool[] running) => Enumerable.Range(0, _nodes.Length).Any(at => running[at] && !_nodes[at].IsArbiter);
 

@@ -79,6 +79,22 @@ public sealed class DoctorCheckTests
     }
 
     [Fact]
+    public async Task A_healthy_pair_in_two_node_mode_can_spare_either_vote()
+    {
+        var cluster = new FakeCluster();
+        cluster.Nodes.RemoveAt(2);
+        Examination examination = await OfAsync("", cluster);
+        ClusterDocument pair = examination.Cluster;
+        pair = pair with { Quorum = pair.Quorum with { Policy = new() { TwoNode = true } } };
+
+        Assert.Empty(VotesCheck.Run(examination with
+        {
+            Reports = [examination.Reports[0] with { Cluster = pair }],
+            Simulation = QuorumQuestion.Answer(new(), pair),
+        }));
+    }
+
+    [Fact]
     public async Task Whose_vote_is_the_last_that_can_be_spared_is_named()
     {
         var cluster = new FakeCluster();

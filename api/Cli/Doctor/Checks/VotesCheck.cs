@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Doctor.Checks;
 
@@ -29,14 +30,8 @@ internal static class VotesCheck
 
         // The simulation is about the cluster as it should be; some of it may be gone already.
         QuorumDocument quorum = examination.Cluster.Quorum;
-        string[] last =
-        [
-            .. examination.Cluster.Nodes
-                .Where(node => node is { State: NodeState.Up, Voting: true, Suspect: null })
-                .Where(node => quorum.VotesUp - node.Votes < quorum.Majority && !needed.Contains(node.Name))
-                .Select(node => node.Name),
-        ];
-        if (quorum is { Quorate: true, Stale: false } && last.Length > 0)
+        string[] last = quorum is { Quorate: true, Stale: false } ? [.. QuorumQuestion.LastVoters(examination.Cluster).Except(needed)] : [];
+        if (last.Length > 0)
         {
             yield return new Finding(
                 Severity.Warning,
