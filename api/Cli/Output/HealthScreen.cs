@@ -53,6 +53,32 @@ internal static class HealthScreen
     public static string? LastKnown(NodeDocument node) =>
         node is { Stale: true, State: not NodeState.Absent } ? $"(last known: {StateWord(node)})" : null;
 
+    /// <summary>What is special about a node, wherever it is shown. With the groups, also how far its drain has come.</summary>
+    public static string Remarks(NodeDocument node, IEnumerable<GroupDocument>? groups = null) => string.Join(
+        "; ",
+        new[]
+        {
+            LastKnown(node),
+            node.Leader ? "leader" : null,
+            node.MaintenancePending == true ? "maintenance pending" : node.Maintenance ? "maintenance" : null,
+            node.Draining ? Drain(node, groups) : null,
+            node.LeftOff ? $"left off after a {(node.RebootLoop ? "reboot loop" : "recovery")}" : null,
+            node is { RebootLoop: true, LeftOff: false } ? "in a reboot loop" : null,
+            node.NearMisses is { } misses ? $"near misses: {misses.Count}" : null,
+            node.State == NodeState.Up ? null : node.DownReason,
+            node.ConfirmedBy is { } who ? $"confirmed by {who}" : null,
+        }.OfType<string>());
+
+    /// <summary>A node in maintenance is no problem, and its devices may be ready, so it is easily forgotten.</summary>
+    public static void WriteMaintenance(IAnsiConsole console, ClusterDocument cluster)
+    {
+        if (cluster.Nodes.Where(node => node.Maintenance).Select(node => node.Name).ToArray() is [_, ..] names)
+        {
+            string few = Screen.Text(LargeCluster.Few(names));
+            console.MarkupLine($"[yellow]in maintenance, and not fenced automatically: {few}[/]");
+        }
+    }
+
     /// <summary>A node's fence levels, in markup. Before the log is replayed, the cluster's devices are unknown.</summary>
     public static string Levels(NodeDocument node) => node.FenceLevels.Count > 0 ? string.Join(' ', node.FenceLevels)
         : node is { Stale: true, State: NodeState.Absent } ? "-"
@@ -63,10 +89,28 @@ internal static class HealthScreen
         null => "-",
         { Kind: ContactKind.Self } => "this node",
         { Kind: ContactKind.ViaLeader } => "via leader",
+        { Kind: ContactKind.Direct, ForMs: null or < 1000 } => "just now",
         { Kind: ContactKind.Direct } contact => $"for {Duration(contact.ForMs ?? 0)}",
         { ForMs: { } ms } => $"silent for {Duration(ms)}",
         _ => "not heard",
     };
+
+    private static string Drain(NodeDocument node, IEnumerable<GroupDocument>? groups)
+    {
+        if (groups is null || node is not { State: NodeState.Up, Stale: false })
+        {
+            return "draining";
+        }
+
+        string[] there = Words.GroupsOn(node.Name, groups);
+        string[] spaces = [.. there.Where(name => !Membership.ServiceNames.IsOwnGroup(name))];
+        string?[] left =
+        [
+            spaces.Length > 0 ? $"lock managers still in {string.Join(", ", spaces)}" : null,
+            spaces.Length < there.Length ? "services still stopping" : null,
+        ];
+        return there.Length == 0 ? "drained: may leave" : $"being drained: {string.Join(", ", left.OfType<string>())}";
+    }
 
     private static string Duration(long ms) => ms switch
     {

@@ -21,7 +21,7 @@ internal static class NodesScreen
                 Screen.Text(Join(node.Addresses)),
                 HealthScreen.Levels(node),
                 Screen.Text(Labels(node)),
-                Screen.Text(Flags(node)));
+                Screen.Text(HealthScreen.Remarks(node)));
         }
 
         console.Write(table);
@@ -39,7 +39,7 @@ internal static class NodesScreen
             ("role", Part(node)),
             ("addresses", Join(node.Addresses)),
             ("labels", Labels(node)),
-            ("flags", Flags(node)),
+            ("flags", HealthScreen.Remarks(node with { ConfirmedBy = null })),
             ("version", node.Version),
             ("incarnation", node.Incarnation > 0 ? Number(node.Incarnation) : node.Stale ? "unknown" : "never joined"),
             ("feature level", Number(node.FeatureLevel)),
@@ -65,7 +65,7 @@ internal static class NodesScreen
     /// <summary>A node in half a line, for answers.</summary>
     public static string Line(NodeDocument node)
     {
-        string[] more = [Part(node), Join(node.Addresses), Labels(node), Flags(node)];
+        string[] more = [Part(node), Join(node.Addresses), Labels(node), HealthScreen.Remarks(node)];
         return Words.Safe($"node {Number(node.Id)} {node.Name}: {string.Join("; ", more.Where(each => each.Length > 0))}");
     }
 
@@ -79,19 +79,6 @@ internal static class NodesScreen
         string part = node.Arbiter ? node.Voting ? "arbiter" : "arbiter, not voting yet" : node.Voting ? "voter" : "learner";
         return node.Votes == 1 ? part : string.Create(CultureInfo.InvariantCulture, $"{part}, {node.Votes} votes");
     }
-
-    private static string Flags(NodeDocument node) => string.Join(
-        "; ",
-        new[]
-        {
-            HealthScreen.LastKnown(node),
-            node.Leader ? "leader" : null,
-            node.MaintenancePending == true ? "maintenance pending" : node.Maintenance ? "maintenance" : null,
-            node.Draining ? "draining" : null,
-            node.LeftOff ? $"left off after a {(node.RebootLoop ? "reboot loop" : "recovery")}" : node.RebootLoop ? "in a reboot loop" : null,
-            node.NearMisses is { } misses ? $"near misses: {misses.Count}" : null,
-            node.State == NodeState.Up ? null : node.DownReason,
-        }.OfType<string>());
 
     private static string Labels(NodeDocument node) => string.Join(' ', node.Labels.Select(label => $"{label.Key}={label.Value}"));
 

@@ -63,7 +63,8 @@ internal static class StatusScreen
         NodeDocument[] nodes =
         [
             .. ListKinds.Nodes.WorstFirst(cluster.Nodes)
-                .Where(node => named.Contains(node.Name) || ListKinds.Nodes.HasProblem(node) || node.Voting || node.Draining)
+                .Where(node => named.Contains(node.Name) || ListKinds.Nodes.HasProblem(node)
+                    || node.Voting || node.Draining || node.Maintenance)
                 .OrderByDescending(node => named.Contains(node.Name))
                 .Take(MaxRows),
         ];
@@ -100,9 +101,10 @@ internal static class StatusScreen
         string health = !cluster.Healthy ? "[red]needs attention[/]"
             : unknown is null ? "[green]healthy[/]"
             : $"[yellow]no known problem, but fencing of {Screen.Text(unknown.Name)} is unknown[/]";
-        console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it; engine {cluster.Engine.Traits().Word}");
+        console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it; engine {Words.Of(cluster.Engine)}");
         console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{QuorumScreen.Line(cluster.Quorum)}; epoch {cluster.Epoch}"));
         HealthScreen.WriteAge(console, cluster.Quorum);
+        HealthScreen.WriteMaintenance(console, cluster);
         string[] down =
         [
             .. from item in cluster.Attention
@@ -142,10 +144,6 @@ internal static class StatusScreen
         Table table = Screen.NewTable("node", "state", "incarnation", "evidence", "fence levels", "could be fenced", "since (UTC)", "heard", "");
         foreach (NodeDocument node in nodes)
         {
-            string remark = string.Join(
-                "; ",
-                new[] { HealthScreen.LastKnown(node), node.Leader ? "leader" : null, node.State == NodeState.Up ? null : node.DownReason, Draining(cluster, node), By(node) }
-                    .Where(each => each is not null));
             table.AddRow(
                 Screen.Text(node.Name),
                 HealthScreen.State(node),
@@ -157,7 +155,7 @@ internal static class StatusScreen
                     : Screen.Coloured(Words.Of(node.Readiness), node.Readiness == FenceReadiness.Ready, node.Readiness == FenceReadiness.NotReady),
                 node.ChangedAt is { } at ? at.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) : "-",
                 HealthScreen.Heard(node),
-                Screen.Text(remark));
+                Screen.Text(HealthScreen.Remarks(node, cluster.Groups)));
         }
 
         console.Write(table);
@@ -189,7 +187,7 @@ internal static class StatusScreen
         if (cluster.Services is { } services)
         {
             console.WriteLine();
-            Supervision.ServiceCommand.WriteTable(console, services);
+            Supervision.ServiceCommand.WriteTable(console, services, cluster.Quorum.Stale);
         }
 
         GroupDocument[] groups = [.. ShownGroups(cluster)];
@@ -225,14 +223,4 @@ internal static class StatusScreen
             console.MarkupLine($"    → {remedy}");
         }
     }
-
-    private static string? Draining(ClusterDocument cluster, NodeDocument node)
-    {
-        string[] there = node.Draining ? Words.GroupsOn(node.Name, cluster.Groups) : [];
-        return node is not { Draining: true, State: NodeState.Up, Stale: false } ? null
-            : there.Length == 0 ? "drained: may leave"
-            : $"being drained: lock managers still in {string.Join(", ", there)}";
-    }
-
-    private static string? By(NodeDocument node) => node.ConfirmedBy is { } who ? $"confirmed by {who}" : null;
 }

@@ -28,13 +28,13 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
         new SuperviseCommand(common, console).Build(),
     };
 
-    public static void WriteTable(IAnsiConsole screen, IEnumerable<ServiceDocument> services) => Screen.Table(
+    public static void WriteTable(IAnsiConsole screen, IEnumerable<ServiceDocument> services, bool isStale) => Screen.Table(
         screen,
         s_columns,
         services.Select(service => new[]
         {
             service.Name,
-            ServiceWait.StateOf(service),
+            isStale ? $"unknown (last known: {ServiceWait.StateOf(service)})" : ServiceWait.StateOf(service),
             service.Node ?? "-",
             string.Join(", ", (service.Definition.Spec.Resources ?? []).Select(resource => resource.Name)),
             service.Detail ?? string.Join("; ", service.Reports.Select(TroubleOf).OfType<string>()),
@@ -55,21 +55,23 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             (ServiceList list, string text) =
                 await api.GetAsync("/v1/services", ApiJson.Default.ServiceList, cancellation).ConfigureAwait(false);
-            common.Show(result, console, text, () => WriteList(list));
+            common.Show(result, console, text, () => WriteList(list, api.WasStale));
             return ExitCode.Ok;
         });
         return command;
     }
 
-    private void WriteList(ServiceList list)
+    private void WriteList(ServiceList list, bool isStale)
     {
         if (list.Services.Count == 0)
         {
-            console.Out.WriteLine("There are no services. Define them with 'clusterctl service apply -f FILE'.");
+            console.Out.WriteLine(isStale
+                ? "This node has no quorum, and knows of no services."
+                : "There are no services. Define them with 'clusterctl service apply -f FILE'.");
             return;
         }
 
-        WriteTable(console.Rich(), list.Services);
+        WriteTable(console.Rich(), list.Services, isStale);
     }
 
     private Command BuildOrder(string verb, string description)

@@ -18,6 +18,12 @@ public sealed record FenceHoldDocument(FenceHoldCause Cause, string Detail)
     /// <c>no-device</c>, <c>no-successor</c> or <c>reboots</c>. More may be added. The cause is then <c>attempts</c>.
     /// </summary>
     public string? Kind { get; init; }
+
+    /// <summary>
+    /// With the cause <c>window</c>: when (UTC) the oldest fence stops counting. A change of leader postpones that. Absent if it
+    /// is not known.
+    /// </summary>
+    public DateTime? NextFreeAt { get; init; }
 }
 
 /// <summary>Why a fence operation is held.</summary>

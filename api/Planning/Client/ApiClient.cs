@@ -51,6 +51,9 @@ internal sealed class ApiClient : IDisposable
 
     public Endpoint Endpoint => _endpoint;
 
+    /// <summary>Whether the last answer came from a node that is not part of a majority.</summary>
+    public bool WasStale { get; private set; }
+
     /// <summary>Every change is only tried. One that would be done ends in a <see cref="DryRunException"/>, one that would not in a <see cref="CliException"/> as ever.</summary>
     public bool IsDry { get; init; }
 
@@ -266,6 +269,7 @@ internal sealed class ApiClient : IDisposable
             {
                 using HttpResponseMessage response = await _http.SendAsync(request, limit.Token).ConfigureAwait(false);
                 look?.Invoke(response);
+                WasStale = response.Headers.TryGetValues("Cluster-Stale", out var stale) && stale.Contains("true");
                 string text = await response.Content.ReadAsStringAsync(limit.Token).ConfigureAwait(false);
                 bool isKnown = response.StatusCode == HttpStatusCode.NotModified && request.Headers.IfNoneMatch.Count > 0;
                 return response.IsSuccessStatusCode || isKnown ? text : throw Problem(response.StatusCode, text);

@@ -11,7 +11,8 @@ internal static class Advisor
 {
     /// <param name="known">The replicated state as the node has applied it, and its quorum.</param>
     /// <param name="facts">What the node observes itself.</param>
-    /// <returns>The document with all that is stale marked, and with what needs attention, most urgent first.</returns>
+    /// <returns>The document with all that is stale marked, and with what needs attention, most urgent first.
+    /// A cause comes before its effects.</returns>
     public static ClusterDocument Judge(ClusterDocument known, LocalFacts facts)
     {
         ClusterDocument view = PresentView.Of(known, facts);
@@ -19,7 +20,7 @@ internal static class Advisor
         IEnumerable<AttentionDocument> replicated =
         [
             .. services[AttentionSeverity.Serious],
-            .. NodeAdvice.Of(view),
+            .. NodeAdvice.Of(view, facts.Now),
             .. ReleaseAdvice.Of(view, facts.Kubernetes),
             .. CutAdvice.Of(view),
             .. services[AttentionSeverity.Warning],
@@ -38,7 +39,17 @@ internal static class Advisor
             .. facts.Kubernetes,
             .. facts.FailedParts,
         ];
-        AttentionDocument[] attention = [.. all.OrderBy(each => each.Stale).ThenByDescending(each => each.Severity)];
+        AttentionDocument[] attention = [.. all];
+        if (attention.Length > 1)
+        {
+            var roles = new AttentionRoles(view with { Attention = attention });
+            attention =
+            [
+                .. attention.OrderBy(each => each.Stale).ThenByDescending(each => each.Severity)
+                    .ThenBy(each => roles.Of(each) == AttentionRoles.Effect),
+            ];
+        }
+
         return view with
         {
             Healthy = attention.Length == 0,

@@ -45,7 +45,12 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         ];
         FenceOperationDocument[] open = [.. state.UnfinishedOperations.Select(each => OperationProjection.Of(each, state))];
         GroupDocument[] groups =
-            [.. state.Groups.Select(record => StallProjection.With(Group(record, node, now), state.StallOf(record)))];
+        [
+            .. from record in state.Groups
+               let stall = state.StallOf(record)
+               let endsAfter = stall is null ? null : Runtime.HangDeadline.Of(record, stall.Member, node.Settings.Groups)
+               select StallProjection.With(Group(record, node, now), stall, endsAfter),
+        ];
         Lazy<ServiceList>? services = state.Services.Count == 0 ? null : Services(node, state);
         var copy = new ClusterDocument
         {
@@ -204,7 +209,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         State = DocumentMap.Of(record.Phase),
         Generation = record.Generation.Value,
         RequiredEvidence = DocumentMap.Of(record.RequiredEvidence),
-        AckDeadlineMs = (long)(record.AckDeadline ?? node.Settings.Groups.AckDeadline).TotalMilliseconds,
+        AckDeadlineMs = (long)node.AckDeadlineOf(record).TotalMilliseconds,
         LateMember = Advice.Word(record.LateMember == LateMember.Unspecified ? node.Settings.Groups.LateMember : record.LateMember),
         Members =
         [

@@ -33,6 +33,7 @@ internal static class OperationProjection
             {
                 KubeletAnswers = operation.Hold == HoldCause.Kubelet ? true : null,
                 Kind = operation.Hold > HoldCause.Kubelet ? Membership.Words.Of(operation.Hold) : null,
+                NextFreeAt = operation.Hold == HoldCause.Window ? NextFreeAt(state) : null,
             },
             OverriddenBy = DocumentMap.Optional(operation.OverriddenBy),
             OverrideReason = DocumentMap.Optional(operation.OverrideReason),
@@ -71,6 +72,11 @@ internal static class OperationProjection
         StartedAt = DocumentMap.Time(attempt.StartedAtUnixMs),
         TookMs = (long?)attempt.Outcome?.Took.TotalMilliseconds,
     };
+
+    private static DateTime? NextFreeAt(ClusterState state) => state.Operations.Reverse()
+        .Where(each => each is { Requester: FenceOperation.ByCluster, Attempts: [{ Action: AttemptAction.SwitchOff }, ..] })
+        .Take(state.FencesInWindow.Count)
+        .Min(each => DocumentMap.OptionalTime(each.Attempts[0].StartedAtUnixMs)) + state.Settings.Values.Fencing.Window;
 
     private static FenceAttemptDocument Of(FenceAttempt attempt, ClusterState state) => new()
     {

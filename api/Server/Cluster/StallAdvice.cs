@@ -33,14 +33,20 @@ internal static class StallAdvice
     }
 
     public static AttentionDocument Of(GroupDocument group, GroupStallDocument stall) =>
-        Advice.Serious(AttentionCauses.GroupStalled, group.Name, $"group {group.Name} is stalled", stall.Detail, stall.Remedy);
+        Advice.Serious(
+            AttentionCauses.GroupStalled, group.Name, $"{GroupAdvice.Title(group)} is stalled", stall.Detail, stall.Remedy);
 
     public static string RemedyOfCut(GroupDocument group, string node) =>
         "check the network and firewalls between the lock managers' addresses; if the cut outlasts the tolerance, "
         + (group.KernelLockSpace is null ? $"the member on {node} is expelled" : $"{node} is fenced");
 
-    public static string Remedy(GroupDocument group, GroupStallKind cause, string node) => cause switch
+    public static string Remedy(GroupDocument group, GroupStallKind cause, string node, TimeSpan? endsAfter) => cause switch
     {
+        GroupStallKind.Hung when endsAfter is { } limit =>
+            $"{(group.KernelLockSpace is null ? "resume or end that process" : "restart cluster-dlmd")} on {node}; otherwise "
+            + $"clusterd ends it after {(long)limit.TotalMilliseconds} ms, or later while it uses the CPU. "
+            + "If that does not help, "
+            + $"{(group.KernelLockSpace is null ? "it is expelled" : $"{node} is fenced")} after {group.AckDeadlineMs} ms",
         GroupStallKind.Hung when group.KernelLockSpace is not null =>
             $"restart cluster-dlmd on {node}; otherwise {node} is fenced after {group.AckDeadlineMs} ms",
         GroupStallKind.Hung => $"resume or end that process on {node}; otherwise "

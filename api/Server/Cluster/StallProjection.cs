@@ -31,7 +31,10 @@ internal static class StallProjection
     }
 
     /// <summary>The group's document with its stall, if it has one.</summary>
-    public static GroupDocument With(GroupDocument group, GroupStall? stall)
+    /// <param name="group">The group.</param>
+    /// <param name="stall">Its stall.</param>
+    /// <param name="endsAfter">When the daemon ends the member if it is hung and idle; null for never.</param>
+    public static GroupDocument With(GroupDocument group, GroupStall? stall, TimeSpan? endsAfter = null)
     {
         if (stall is null)
         {
@@ -45,7 +48,7 @@ internal static class StallProjection
             _ => GroupStallKind.Holder,
         };
         string node = stall.Member.NodeName;
-        string remedy = stall.IsCut ? StallAdvice.RemedyOfCut(group, node) : StallAdvice.Remedy(group, cause, node);
+        string remedy = stall.IsCut ? StallAdvice.RemedyOfCut(group, node) : StallAdvice.Remedy(group, cause, node, endsAfter);
         return group with { Stall = new GroupStallDocument(cause, stall.Member.Id.Value, node, stall.Detail, remedy) };
     }
 

@@ -33,6 +33,7 @@ public sealed partial class ClusterNode
     private readonly FenceSupervisor _supervisor;
     private readonly MemberWatch _members;
     private readonly CutWatch _cutWatch;
+    private readonly MemberPenalties _penalties;
     private readonly CutProber _cutProber;
     private readonly NoQuorumStop _stop;
     private readonly VoterSteward _voters;
@@ -132,7 +133,7 @@ public sealed partial class ClusterNode
             _supervisor.Ahead = Effects.FenceOrders;
         }
 
-        MemberPenalties penalties = new(State, _settings, _dutyLog, options.Mutations);
+        MemberPenalties penalties = _penalties = new(State, _settings, _dutyLog, options.Mutations);
         GroupSupervisor groups = new(State, _grantor, penalties, options.Mutations);
         _cutWatch = new CutWatch(State, _settings, penalties, _grantor);
         _cutProber = new CutProber(options.Self, State);
@@ -439,6 +440,9 @@ public sealed partial class ClusterNode
     /// <summary>What a group waits for, in words: <c>quorum</c>, <c>fencing of n3 (...)</c>, <c>ack of n2</c>. Empty when it is ready.</summary>
     public IReadOnlyList<string> WaitsFor(GroupRecord group, MonotonicTime now) =>
         [.. WaitsOf(group, now).Select(wait => wait.Text)];
+
+    /// <summary>How long a member may hold up its group. The timing may make that longer than what is configured.</summary>
+    public TimeSpan AckDeadlineOf(GroupRecord group) => _penalties.DeadlineOf(group);
 
     /// <summary>What a group waits for. Empty when it is ready.</summary>
     public IReadOnlyList<GroupWait> WaitsOf(GroupRecord group, MonotonicTime now) =>

@@ -27,6 +27,14 @@ internal sealed record HungMember(ProcessIdentity Process, string Kind, bool IsK
     /// <summary>A lockd that woke up to SIGTERM would exit with 0, and systemd would not replace it.</summary>
     public bool IsAskedFirst => Kind != LockServer;
 
+    /// <summary>For how long it may be hung without using the CPU; null if it is never ended.</summary>
+    public TimeSpan? IdleLimit => this switch
+    {
+        { IsKernelHeld: false, Policy.LateMember: LateMember.Fence } => null,
+        { IsKernelHeld: true } or { Kind: LockServer or ServiceNames.SupervisorKind } => TimeSpan.FromSeconds(OwnProgramSeconds),
+        _ => Policy.KillAfter > TimeSpan.Zero ? Policy.KillAfter : null,
+    };
+
     /// <summary>Null unless it is recorded as hung, or was expelled for that and has not left.</summary>
     public static HungMember? Find(GroupRecord group, MemberId id, Incarnation incarnation, GroupPolicy policy)
     {
@@ -42,16 +50,8 @@ internal sealed record HungMember(ProcessIdentity Process, string Kind, bool IsK
     }
 
     /// <summary>Whether to end it after so many seconds as hung, in so many of which it was not busy.</summary>
-    public bool IsDue(int seconds, int idleSeconds)
-    {
-        if (IsKernelHeld)
-        {
-            return idleSeconds >= OwnProgramSeconds
-                || seconds >= Math.Max(BusyControllerSeconds, Policy.AckDeadline.TotalSeconds - TakeoverSeconds);
-        }
-
-        double limit = Kind is LockServer or ServiceNames.SupervisorKind ? OwnProgramSeconds : Policy.KillAfter.TotalSeconds;
-        return Policy.LateMember != LateMember.Fence && limit > 0
-            && (idleSeconds >= limit || seconds >= Math.Max(limit, BusySeconds));
-    }
+    public bool IsDue(int seconds, int idleSeconds) => IdleLimit?.TotalSeconds is { } limit && (idleSeconds >= limit
+        || seconds >= (IsKernelHeld
+            ? Math.Max(BusyControllerSeconds, Policy.AckDeadline.TotalSeconds - TakeoverSeconds)
+            : Math.Max(limit, BusySeconds)));
 }

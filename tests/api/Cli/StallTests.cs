@@ -78,6 +78,18 @@ public sealed class StallTests
     }
 
     [Fact]
+    public void A_hung_member_that_its_daemon_will_end_is_given_that_deadline_first()
+    {
+        var member = new GroupMember(new MemberId(12), 0, new NodeId(3), "n3", new Incarnation(13), "127.0.0.1:7303");
+        var stall = new GroupStall(GroupStallCause.Hung, member, "process 4711 is at fault");
+
+        string remedy = StallProjection.With(Orders(GroupState.Ready), stall, TimeSpan.FromSeconds(15)).Stall!.Remedy;
+
+        Assert.StartsWith(
+            "resume or end that process on n3; otherwise clusterd ends it after 15000 ms", remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_cut_is_serious_although_its_group_grants_again()
     {
         var cluster = new FakeCluster

@@ -51,6 +51,7 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
                 bool isOne = result.GetValue(node) is not null;
                 options.Write(result, console, shown, (rows, _) => FencingScreen.Write(console.Rich(), rows, isOne));
                 HealthScreen.WriteAge(console.Rich(), cluster.Quorum);
+                HealthScreen.WriteMaintenance(console.Rich(), cluster);
                 HealthScreen.WriteProblems(console.Rich(), cluster);
             }
 

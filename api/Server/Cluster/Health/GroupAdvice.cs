@@ -17,6 +17,10 @@ internal static class GroupAdvice
     public static IEnumerable<GroupDocument> WithMemberOn(NodeDocument node, ClusterDocument view) =>
         ClusterIndex.Of(view).GroupsOn(node.Name);
 
+    /// <summary>An operator has never named the group of the supervisors.</summary>
+    public static string Title(GroupDocument group) =>
+        group.Name == ServiceNames.SupervisorGroup ? "the supervision of services" : $"group {group.Name}";
+
     // The failed node and its services have items of their own, and the other services do not wait for this group.
     private static bool IsInternalAndAwaitsFencing(GroupDocument group) =>
         ServiceNames.IsOwnGroup(group.Name) && group.Waits?.Any(wait => wait.Kind == GroupWaitKinds.Fencing) == true;
@@ -41,7 +45,7 @@ internal static class GroupAdvice
         AttentionDocument item = Advice.Warning(
             AttentionCauses.GroupWaiting,
             group.Name,
-            $"group {group.Name} is {(isStopped ? "stopped" : "starting")}",
+            $"{Title(group)} is {(isStopped ? "stopped" : "starting")}",
             waits.Length == 0 ? null : $"it waits for {waits}",
             remedy);
         return item.InProgress() with { Severity = isStopped ? AttentionSeverity.Serious : AttentionSeverity.Warning };

@@ -6,7 +6,10 @@ namespace Cluster.Api.Server.Cluster;
 /// <summary>Nodes that the replicated state shows as not up, as suspect, or as about to be fenced.</summary>
 internal static class NodeAdvice
 {
-    public static IEnumerable<AttentionDocument> Of(ClusterDocument view)
+    /// <summary>A node that has left for less than this is taken to be rebooting.</summary>
+    private static readonly TimeSpan s_reboot = TimeSpan.FromHours(1);
+
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view, DateTime now)
     {
         ILookup<string, FenceOperationDocument> operations = view.OpenFenceOperations.ToLookup(each => each.Node);
         HashSet<string> awaited = [.. from each in view.Groups from gone in each.Departed where !gone.Clean select gone.Node];
@@ -30,7 +33,7 @@ internal static class NodeAdvice
                     "its lease has expired, and no lock space waits for it; it has no fence device, so it may still run",
                     $"bring {node.Name} back. If it can't join or is gone for good, then, {Confirm(node)}");
             }
-            else if ((Of(node, operation, isAwaited) ?? Suspect(node, view)) is { } item)
+            else if ((Of(node, operation, isAwaited, now) ?? Suspect(node, view)) is { } item)
             {
                 yield return item;
             }
@@ -58,7 +61,8 @@ internal static class NodeAdvice
         }
     }
 
-    private static AttentionDocument? Of(NodeDocument node, FenceOperationDocument? operation, bool isAwaited) => node switch
+    private static AttentionDocument? Of(
+        NodeDocument node, FenceOperationDocument? operation, bool isAwaited, DateTime now) => node switch
     {
         // A daemon replays its log only as far as a leader confirms it: until then, members look as if they never joined.
         { State: NodeState.Absent, Stale: false } => Advice.Warning(
@@ -107,8 +111,10 @@ internal static class NodeAdvice
             node.Name,
             $"{node.Name} has left and its vote is missing",
             "the cluster survives fewer failures without it",
-            $"start clusterd on {node.Name} before another node is stopped; if it is gone for good: "
-                + $"clusterctl nodes remove {node.Name}"),
+            $"start clusterd on {node.Name} before another node is stopped"
+                + (node.Maintenance || now - node.ChangedAt < s_reboot
+                    ? ", or wait if it is rebooting"
+                    : $"; if it is gone for good: clusterctl nodes remove {node.Name}")),
         { State: NodeState.Up } when operation is not null => Advice.Warning(
             AttentionCauses.NodeFenced,
             node.Name,
@@ -257,7 +263,8 @@ internal static class NodeAdvice
                     $"bring the pod of clusterd on {node.Name} back: it joins once the node's lock holders have let go. "
                         + $"If it can't join, have the machine powered off: {release}" + (isDown ? $"; or, {Confirm(node)}" : ""),
                 FenceHoldCause.Window =>
-                    $"wait until the window has passed; or, if you are sure that this is no fencing storm, run: {release}",
+                    $"wait until the window has passed{(held.NextFreeAt is { } at ? $", at about {at:u}" : "")}"
+                        + $"; or, if you are sure that this is no fencing storm, run: {release}",
                 FenceHoldCause.Attempts =>
                     $"fix the cause ({FenceFailureText.Of(LastFailed(operation)?.Failure)}), then run: {release}"
                         + (isDown ? $"; or, {Confirm(node)}" : ""),

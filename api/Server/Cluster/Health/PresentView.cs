@@ -53,6 +53,9 @@ internal static class PresentView
         // A lease can be shorter than the limit, and the silence that made a node suspect is no contact.
         bool isDirect = link?.SilentFor <= MaxSilence(view.Quorum, facts)
             && (node.Suspect is null || link.SilentFor < facts.Timing.Lease);
+
+        // Followers exchange a message only now and then, which is no lasting contact.
+        isDirect &= !(link?.HeardFor < MaxSilence(view.Quorum, facts) && IsHeardByLeader(node, view, link));
         return isDirect ? Lasting(ContactKind.Direct, link!.HeardFor)
             : IsHeardByLeader(node, view, link) ? new NodeContactDocument(ContactKind.ViaLeader)
             : Lasting(ContactKind.None, Silence(node, link, facts));

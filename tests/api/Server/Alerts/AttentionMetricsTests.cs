@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Metrics;
 using Cluster.Api.Server.Tests.Support;
 

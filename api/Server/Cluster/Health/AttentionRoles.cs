@@ -1,11 +1,10 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Cluster;
 
-namespace Cluster.Api.Server.Metrics;
+namespace Cluster.Api.Server.Cluster;
 
 /// <summary>
-/// Sorts the items of a status into causes, their effects and planned work, so that one fault is one notification. An item that
-/// no rule explains is a cause, so a new kind of item raises an alert without a change here. Pure.
+/// Sorts the items of a status into causes, their effects and planned work, so that a cause is listed first and one fault is
+/// one notification. An item that no rule explains is a cause, so a new kind raises an alert without a change here. Pure.
 /// </summary>
 internal sealed class AttentionRoles
 {
