@@ -26,7 +26,7 @@ pages() {
   words=$* render "$(IFS=- && echo "$*")" "$section" help.awk <<<"$help"
   while read -r below; do
     pages "$section" "$@" "$below" </dev/null
-  done < <(sed -n '/^Commands:$/,/^$/s/^  \([a-z][a-z0-9-]*\).*/\1/p' <<<"$help")
+  done < <(sed -n '/^Commands.*:$/,/^$/s/^  \([a-z][a-z0-9-]*\).*/\1/p' <<<"$help")
 }
 
 # completion SHELL PROGRAM FILE: a script asks its program what may follow, so that of clusterctl fits all three.

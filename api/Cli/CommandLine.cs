@@ -10,6 +10,7 @@ using Cluster.Api.Cli.Commands.Settings;
 using Cluster.Api.Cli.Completion;
 using Cluster.Api.Cli.Demo;
 using Cluster.Api.Cli.Demo.Gfs2;
+using Cluster.Api.Cli.Help;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Import;
 using Cluster.Api.Cli.Kubernetes;
@@ -78,6 +79,14 @@ internal static class CommandLine
             new CompletionCommand(console).Build(),
         };
         common.AddTo(root);
+        GroupedHelp.AddTo(root, console);
+
+        // Alone, they list what they manage, as 'nodes' does.
+        foreach (Command noun in root.Subcommands.Where(each => each.Name is "service" or "device" or "topology" or "token"))
+        {
+            noun.Action = noun.Subcommands.Single(each => each.Name == (noun.Name == "topology" ? "show" : "list")).Action;
+        }
+
         return root;
     }
 
@@ -100,6 +109,11 @@ internal static class CommandLine
 
         try
         {
+            if (PcsHints.For(parsed) is [_, ..] hints)
+            {
+                throw new CliException(ExitCode.Usage, Words.Lines([.. hints, "'clusterctl --help' lists the commands."]));
+            }
+
             await MisplacedOptions.CheckAsync(parsed, console).ConfigureAwait(false);
             int code = await parsed.InvokeAsync(invocation).ConfigureAwait(false);
             return parsed.Action is ParseErrorAction ? ExitCode.Usage : code;
@@ -122,7 +136,7 @@ internal static class CommandLine
             }
             else
             {
-                await console.Error.WriteLineAsync(error.Message).ConfigureAwait(false);
+                await console.Error.WriteLineAsync(Words.Lines(error.Message.Split('\n'))).ConfigureAwait(false);
                 if (parsed.GetValue(common.Json))
                 {
                     await console.Out.WriteLineAsync(error.AsProblem()).ConfigureAwait(false);

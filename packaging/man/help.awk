@@ -39,7 +39,7 @@ part == "DESCRIPTION" || part == "USAGE" {
     next
   }
   body[part] = body[part] ".TP\n\\fB" escape(term) "\\fR\n" (meaning == "" ? "" : escape(meaning) "\n")
-  if (part == "COMMANDS") {
+  if (part ~ /^COMMANDS/) {
     sub(/[ ,].*/, "", term)
     body[part] = body[part] "See " reference(name "-" term "(" section ")") ".\n"
   }

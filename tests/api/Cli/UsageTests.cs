@@ -35,6 +35,47 @@ public sealed class UsageTests
         }
     }
 
+    [Fact]
+    public async Task Help_lists_each_command_once_in_a_group_and_marks_what_is_optional()
+    {
+        var terminal = new Terminal("http://127.0.0.1:1");
+        await terminal.RunAsync("--help");
+        var console = new CliConsole(TextWriter.Null, TextWriter.Null, TextReader.Null, false, false, 80, _ => null);
+
+        Assert.All(
+            CommandLine.Build(new(), console).Subcommands.Where(each => !each.Hidden),
+            each => Assert.Single(terminal.Out.Split('\n'), line => line.StartsWith($"  {each.Name} ", StringComparison.Ordinal)));
+        Assert.Contains("\nCommands for fencing:\n  readiness [<NODE>] ", terminal.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("resource", "clusterctl service")]
+    [InlineData("resource cleanup web", "clusterctl service start")]
+    [InlineData("service disable web", "clusterctl service stop")]
+    [InlineData("node standby n1", "clusterctl drain NODE")]
+    [InlineData("stonith status", "clusterctl device")]
+    [InlineData("config", "clusterctl export")]
+    public async Task A_word_of_pcs_gets_its_counterpart_and_no_guess(string line, string hint)
+    {
+        var terminal = new Terminal("http://127.0.0.1:1");
+        Assert.Equal(2, await terminal.RunAsync(line.Split(' ')));
+        Assert.Contains(hint, terminal.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("Did you mean", terminal.Out + terminal.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("service", "list")]
+    [InlineData("device", "list")]
+    [InlineData("token", "list")]
+    [InlineData("topology", "show")]
+    public async Task A_noun_alone_lists_what_it_manages(string noun, string verb)
+    {
+        await using var api = await Server.Tests.Support.ApiFixture.StartAsync();
+        (Terminal alone, Terminal whole) = (new(api.Address.ToString()), new(api.Address.ToString()));
+        Assert.Equal((0, 0), (await alone.RunAsync(noun), await whole.RunAsync(noun, verb)));
+        Assert.Equal(whole.Out, alone.Out);
+    }
+
     [Theory]
     [InlineData("status")]
     [InlineData("events")]

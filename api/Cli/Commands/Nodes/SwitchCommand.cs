@@ -13,20 +13,20 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
 
     public Command Drain()
     {
-        Option<bool> wait = new("--wait", "-w") { Description = "Wait until no lock manager on the node is in a group. On timeout, lists the remaining ones and exits with 1." };
+        Option<bool> wait = new("--wait", "-w") { Description = "Wait until the node runs no service, and no lock manager on it is in a group. On timeout, lists what remains and exits with 1." };
         DurationOption timeout = NodeOptions.Timeout();
         return Build(
             "drain",
-            "Ask a node's lock managers to leave their groups, and refuse new joins.",
-            on: "{0} is being drained: its lock managers are asked to leave. 'clusterctl status' shows which lock spaces they are still in.",
-            off: "{0} is no longer drained: lock managers may join on it.",
+            "Move a node's services to other nodes, and ask its lock managers to leave their groups. Nothing starts or joins there until --end.",
+            on: "{0} is being drained: its services move, and its lock managers are asked to leave. 'clusterctl status' shows what is still there.",
+            off: "{0} is no longer drained: services may run on it, and lock managers may join.",
             wait,
             timeout);
     }
 
     public Command Maintenance() => Build(
         "maintenance",
-        "Put a node into maintenance: the cluster does not power it off automatically.",
+        "Put a node into maintenance: the cluster does not power it off automatically. Unlike in Pacemaker, its services are still restarted; see 'service unmanage'.",
         on: "{0} is in maintenance: it is not fenced automatically. If it falls silent, its locks stay blocked until it is back or proven stopped.",
         off: "{0} is no longer in maintenance.",
         null,
@@ -86,14 +86,16 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
                 await console.Error.WriteLineAsync(Words.Safe($"warning: {warning}")).ConfigureAwait(false);
             }
 
+            string outcome = begins ? on : off;
             if (begins && wait is not null && result.GetValue(wait))
             {
+                outcome = "{0} is drained: it runs no service, and no lock manager on it is in a group.";
                 await EmptyAsync(api, node, timeout!.Read(result), cancellation).ConfigureAwait(false);
             }
 
             await console.Out.WriteLineAsync(result.GetValue(common.Json)
                 ? text
-                : string.Format(System.Globalization.CultureInfo.InvariantCulture, begins ? on : off, node)).ConfigureAwait(false);
+                : string.Format(System.Globalization.CultureInfo.InvariantCulture, outcome, node)).ConfigureAwait(false);
             return ExitCode.Ok;
         });
         return command;

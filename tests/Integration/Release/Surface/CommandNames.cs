@@ -19,7 +19,11 @@ internal static partial class CommandNames
                 {
                     string command = string.Join(' ', [Path.GetFileName(program), .. words]);
                     names.AddRange(Describe(command, help));
-                    below.AddRange(Section(help, "Commands:").SelectMany(Aliases).Select(name => (string[])[.. words, name]));
+                    below.AddRange(
+                        from heading in help.Split('\n')
+                        where heading.StartsWith("Commands", StringComparison.Ordinal)
+                        from name in Section(help, heading).SelectMany(Aliases)
+                        select (string[])[.. words, name]);
                 }
             }
 
