@@ -64,6 +64,7 @@ internal sealed class HistoryCommand(CommonOptions common, CliConsole console)
         int limit = result.GetValue(_limit);
         using ApiClient api = common.Connect(result, console);
         HistoryListing found = await HistoryReader.ReadAsync(api, filter, limit, cancellation).ConfigureAwait(false);
+        await Nodes.UnknownNode.WarnAsync(api, found.Entries.Count == 0 ? filter.Node : null, console, cancellation).ConfigureAwait(false);
         bool json = result.GetValue(common.Json);
         foreach (HistoryEntry entry in found.Entries)
         {

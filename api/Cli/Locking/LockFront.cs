@@ -79,7 +79,7 @@ internal static class LockFront
         {
             if (report.Complaint.Length > 0)
             {
-                errors.WriteLine(report.Complaint);
+                errors.WriteLine(Output.Words.Safe(report.Complaint));
             }
 
             Signals.DieOf(Signals.Interrupt); // A shell leaves its loop only if the child died of the signal.

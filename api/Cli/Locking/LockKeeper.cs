@@ -239,5 +239,5 @@ internal sealed class LockKeeper(LockJob job, KeeperLink? link, TextWriter error
         $"Keeping lock '{job.Name}' until these processes end, which SIGKILL has not stopped: {string.Join(' ', processes)}");
 
     // On another thread: a full pipe must not hold up the killing.
-    private void Warn(string text) => _ = Task.Run(() => errors.WriteLine(text)).Wait(s_warningTimeout);
+    private void Warn(string text) => _ = Task.Run(() => errors.WriteLine(Output.Words.Safe(text))).Wait(s_warningTimeout);
 }

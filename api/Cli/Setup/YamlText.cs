@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using YamlDotNet.Core;
@@ -10,9 +11,8 @@ internal static class YamlText
 {
     private static readonly string[] s_keywords = ["null", "true", "false", "yes", "no", "on", "off", "y", "n"];
 
-    /// <summary>A JSON string is a YAML scalar.</summary>
-    public static string Quoted(string text) =>
-        $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
+    /// <summary>A JSON string is a YAML scalar, except that YAML has no escape for half of a surrogate pair.</summary>
+    public static string Quoted(string text) => $"\"{string.Concat(text.EnumerateRunes().Select(Escaped))}\"";
 
     /// <summary>A string, quoted unless every reader takes it for a string without quotes.</summary>
     public static string Scalar(string text) =>
@@ -38,6 +38,10 @@ internal static class YamlText
         YamlSequenceNode list => $"[{string.Join(", ", list.Children.Select(Of))}]",
         _ => $"{{ {string.Join(", ", ((YamlMappingNode)node).Children.Select(pair => $"{Of(pair.Key)}: {Of(pair.Value)}"))} }}",
     };
+
+    private static string Escaped(Rune letter) => letter.IsBmp
+        ? JsonEncodedText.Encode(letter.ToString(), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value
+        : $"\\U{letter.Value:X8}";
 
     private static bool IsWord(string text) =>
         text.Length > 0 && text != "-" && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '+' or '/');

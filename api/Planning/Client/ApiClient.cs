@@ -119,7 +119,9 @@ internal sealed class ApiClient : IDisposable
         };
         if (idempotencyKey is not null)
         {
-            request.Headers.Add("Idempotency-Key", idempotencyKey);
+            request.Headers.Add("Idempotency-Key", idempotencyKey.All(each => each is > ' ' and <= '~')
+                ? idempotencyKey
+                : throw new CliException(ExitCode.Usage, "--idempotency-key takes only visible ASCII characters, such as a UUID."));
         }
 
         string text = await SendAsync(request, cancellation).ConfigureAwait(false);

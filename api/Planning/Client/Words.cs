@@ -30,5 +30,9 @@ internal static class Words
 
     /// <summary>Without control characters: what others wrote must not steer this terminal.</summary>
     public static string Safe(string text) =>
-        text.Any(char.IsControl) ? new string([.. text.Select(each => char.IsControl(each) ? '?' : each)]) : text;
+        text.Any(Steers) ? new string([.. text.Select(each => Steers(each) ? '?' : each)]) : text;
+
+    /// <summary>Whether a character steers a terminal, breaks the line, or reverses the text that follows.</summary>
+    public static bool Steers(char letter) =>
+        char.IsControl(letter) || letter is (>= '\u2028' and <= '\u202E') or (>= '\u2066' and <= '\u2069');
 }

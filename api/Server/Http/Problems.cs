@@ -222,7 +222,7 @@ internal static class Problems
         {
             for (int at = 0; at < into.Length; at++)
             {
-                into[at] = char.IsControl(from[at]) || char.IsSurrogate(from[at]) ? '?' : from[at];
+                into[at] = Cli.Output.Words.Steers(from[at]) || char.IsSurrogate(from[at]) ? '?' : from[at];
             }
         });
     }

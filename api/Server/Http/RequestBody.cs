@@ -79,7 +79,7 @@ internal static class RequestBody
         }
 
         // It is kept for ever and shown in terminals: an escape sequence in it would be a trap.
-        return text.Any(char.IsControl) || HasLoneSurrogate(text)
+        return text.Any(Cli.Output.Words.Steers) || HasLoneSurrogate(text)
             ? throw Problems.InvalidBody($"'{name}' contains control characters or invalid Unicode. Use plain text on one line.")
             : text;
     }

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Keeps a folder of the host equal to a projected volume: copy-secrets.sh FROM TO.
-# The copies outlast this pod, so that fencing goes on while it is replaced.
+# The passwords outlast this pod, so that fencing goes on while it is replaced. The token is bound to it, and ends with it.
 set -eu
 umask 077
 trap exit TERM

@@ -26,6 +26,7 @@ internal sealed class FenceHistoryCommand(CommonOptions common, CliConsole conso
                 + (result.GetValue(before) is { } last ? string.Create(CultureInfo.InvariantCulture, $"&after={last}") : "")
                 + (result.GetValue(open) ? "&open=true" : "");
             (FenceOperationPage page, string text) = await api.GetAsync(path, ApiJson.Default.FenceOperationPage, cancellation).ConfigureAwait(false);
+            await Nodes.UnknownNode.WarnAsync(api, page.Operations.Count == 0 ? result.GetValue(node) : null, console, cancellation).ConfigureAwait(false);
             common.Show(result, console, text, () => HistoryScreen.Write(console.Rich(), page));
             return ExitCode.Ok;
         });

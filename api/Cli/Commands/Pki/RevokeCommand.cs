@@ -85,6 +85,7 @@ internal sealed class RevokeCommand(CommonOptions common, CliConsole console)
         using ApiClient api = common.Connect(result, console);
         Task<(RevocationResult Document, string Text)> PostAsync(string path) => api.PostAsync(
             path, request, ApiJson.Default.RevocationRequest, ApiJson.Default.RevocationResult, null, cancellation);
+        await Nodes.UnknownNode.WarnAsync(api, result.GetValue(_node), console, cancellation).ConfigureAwait(false);
         if (!TypedConfirmation.IsWaived(result, _yes))
         {
             // All questions come first: the caller may be revoking the certificate with which it calls.

@@ -34,7 +34,13 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         string file = result.GetRequiredValue(_file);
+        DateTime? former = !result.GetValue(_check) && new FileInfo(file) is { Exists: true, Length: > 0 } old ? old.LastWriteTimeUtc : null;
         Backup backup = result.GetValue(_check) ? BackupFile.Read(file) : await TakeAsync(file, result, cancellation).ConfigureAwait(false);
+        if (former is { } written)
+        {
+            await console.Error.WriteLineAsync(Words.Safe(Line($"Replaced {file}, which was from {written:yyyy-MM-dd HH:mm:ss} UTC."))).ConfigureAwait(false);
+        }
+
         var document = new BackupDocument(file, backup.Head, BackupContents.Of(backup));
         await console.Out.WriteLineAsync(result.GetValue(common.Json) ? JsonSerializer.Serialize(document, RecoveryJson.Default.BackupDocument) : Text(document)).ConfigureAwait(false);
         if (document.Contents.FeatureLevel > Membership.FeatureLevels.Understood && !result.GetValue(common.Json))

@@ -17,6 +17,9 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
     /// <summary>Every start passes through states that look like faults; only one that lasts is worth a line.</summary>
     private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(3);
 
+    /// <summary>The nodes spread their first probes of a device over some seconds.</summary>
+    private static readonly TimeSpan s_probes = TimeSpan.FromSeconds(30);
+
     private readonly long _started = Stopwatch.GetTimestamp();
 
     /// <exception cref="CliException">The timeout passed.</exception>
@@ -48,15 +51,31 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
         "The file is applied; 'clusterctl readiness NODE' shows the details",
         cancellation);
 
-    /// <summary>Why a running node would not fail over; null if each would.</summary>
+    /// <summary>
+    /// Gives the other nodes' probes a while. A path that stays broken does not fail the wait, as the node can be fenced.
+    /// </summary>
+    /// <returns>Why a running node would not fail over, or has fewer paths than it should; null if all is well.</returns>
     public async Task<string?> ObstacleAsync(CancellationToken cancellation)
     {
-        (ClusterDocument cluster, _) =
-            await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
-        return cluster.Nodes.FirstOrDefault(node => node is { State: NodeState.Up, FailoverObstacle: not null })
-            is { FailoverObstacle: { } obstacle } first
-            ? $"{first.Name} would not fail over: {obstacle.Reason}; {obstacle.Remedy}"
-            : null;
+        long start = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            (ClusterDocument cluster, _) =
+                await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
+            NodeDocument[] up = [.. cluster.Nodes.Where(node => node.State == NodeState.Up)];
+            if (Array.Find(up, node => node.FailoverObstacle is not null) is { FailoverObstacle: { } obstacle } first)
+            {
+                return $"{first.Name} would not fail over: {obstacle.Reason}; {obstacle.Remedy}";
+            }
+
+            NodeDocument? degraded = Array.Find(up, node => node.Readiness == FenceReadiness.Degraded);
+            if (degraded is null || Stopwatch.GetElapsedTime(start) >= s_probes || Stopwatch.GetElapsedTime(_started) >= timeout)
+            {
+                return degraded is null ? null : $"only some paths to {degraded.Name} do: {degraded.ReadinessBecause}";
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Until a node is up, can be fenced if it has a device, and has probed what works from the others.</summary>

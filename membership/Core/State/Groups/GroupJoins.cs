@@ -26,6 +26,11 @@ internal sealed class GroupJoins(
                 OutcomeCode.Malformed, $"a group's name has 1 to {GroupTable.NameLimit} characters of a-z 0-9 . _ -");
         }
 
+        if (join.Group is "." or ".." && context.FeatureLevel >= FeatureLevels.Rules && groups.Find(join.Group) is null)
+        {
+            return context.Refused(OutcomeCode.Malformed, "'.' and '..' can't name a group, as no URL can; use another name");
+        }
+
         if (join.RequiredEvidence is <= Evidence.None or > Evidence.ObservedOff)
         {
             // A demand beyond the strongest could never be met: the group would wait, and a node of it stay out, for ever.

@@ -18,4 +18,20 @@ public sealed class ClusterWaitTests
 
         Assert.StartsWith("Timed out", error.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_degraded_node_is_awaited_and_named_if_it_stays_so()
+    {
+        await using ApiFixture daemon = await ApiFixture.StartAsync();
+        Contract.NodeDocument ready = daemon.Cluster.Nodes[1];
+        daemon.Cluster.Nodes[1] = ready with { Readiness = Contract.FenceReadiness.Degraded };
+        using ApiClient api = new(Endpoint.Parse($"http://{daemon.Address.Authority}"), new(null, null, null));
+
+        Task<string?> patient = new ClusterWait(api, Eventually.Deadline, TextWriter.Null).ObstacleAsync(default);
+        string? atOnce = await new ClusterWait(api, TimeSpan.Zero, TextWriter.Null).ObstacleAsync(default);
+        daemon.Cluster.Nodes[1] = ready;
+
+        Assert.StartsWith("only some paths to n2", atOnce, StringComparison.Ordinal);
+        Assert.Null(await patient);
+    }
 }
