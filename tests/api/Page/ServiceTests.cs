@@ -56,6 +56,35 @@ public sealed class ServiceTests(Browser browser)
     }
 
     [Fact]
+    public async Task Services_have_a_view_with_the_reports_of_the_nodes()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(Scenes.WithService(), anonymous: ApiRole.Viewer);
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
+
+        await page.Tab.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Services", Exact = true }).ClickAsync();
+
+        await page.SeesAsync("1 of 1 service running.");
+        await RowShowsAsync(page, "n1 (running)", "n2 (stopped)");
+    }
+
+    [Fact]
+    public async Task A_failover_ends_when_the_service_runs_again()
+    {
+        FakeCluster cluster = Scenes.WithService();
+        DateTimeOffset at = DateTimeOffset.UtcNow.AddSeconds(-10);
+        cluster.EmitAt(
+            at, new() { Index = 900, Ordinal = 1, NodeDown = new() { Name = "n2", Incarnation = 5, SilentMs = 1000 } });
+        cluster.EmitAt(at, new() { Index = 900, Ordinal = 2, GroupStop = new() { Group = "service:web" } });
+        cluster.EmitAt(at.AddSeconds(1), new() { Index = 901, Ordinal = 1, NodeFenced = new() { Name = "n2", Incarnation = 5 } });
+        cluster.EmitAt(
+            at.AddSeconds(4), new() { Index = 902, Ordinal = 1, ServiceStarted = new() { Name = "web", Node = "n1" } });
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Viewer);
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
+
+        await page.SeesAsync("5,000 ms from the last contact until all its services ran again");
+    }
+
+    [Fact]
     public async Task The_groups_of_services_are_not_counted_as_lock_spaces()
     {
         FakeCluster cluster = Scenes.Healthy();

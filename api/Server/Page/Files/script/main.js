@@ -14,9 +14,10 @@ import { locks } from './views/locks.js';
 import { node } from './views/node.js';
 import { nodes } from './views/nodes.js';
 import { overview } from './views/overview.js';
+import { services } from './views/services.js';
 import { space } from './views/space.js';
 
-const views = { '': overview, nodes, fencing, locks, events };
+const views = { '': overview, nodes, services, fencing, locks, events };
 const details = { nodes: node, locks: space };
 const [top, link, main, said] = ['top', 'link', 'main', 'said'].map(id => document.getElementById(id));
 const live = new Live(draw);

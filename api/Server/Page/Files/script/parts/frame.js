@@ -6,7 +6,7 @@ import { redraw } from '../core/memory.js';
 import { isDark, turnTheme } from '../core/theme.js';
 import { signIn } from '../dialogs/signin.js';
 
-const views = [['', 'Overview'], ['nodes', 'Nodes'], ['fencing', 'Fencing'], ['locks', 'Locks'], ['events', 'Events']];
+const views = [['', 'Overview'], ['nodes', 'Nodes'], ['services', 'Services'], ['fencing', 'Fencing'], ['locks', 'Locks'], ['events', 'Events']];
 
 export function frame(state, section) {
   return [

@@ -41,12 +41,22 @@ export function health(state) {
   const detail = each => each.detail && h('p.detail', {}, sentenceIn(cluster, each.detail));
   return h(`section.health.${tone}`, { 'aria-labelledby': 'health' },
     h('div.verdict', {}, mark(tone), h('div', {}, h('h1', { id: 'health' }, title), first && detail(first),
-      h('p.remedy', {}, first ? [h('strong', {}, 'What to do: '), withCommands(sentence(first.remedy))] : wellBeing(cluster)))),
+      first ? remedyOf(first) : h('p.remedy', {}, wellBeing(cluster)))),
     first && actionsOf(state, first),
     others.length > 0 && h('details.others', { open: true }, h('summary', {}, many(others.length, 'more problem')),
       bounded('problems', others, each => h('li', { key: `${each.subject} ${each.cause}` },
         h('p', {}, h('strong', {}, sentenceIn(cluster, each.headline))), detail(each),
         h('p.quiet', {}, withCommands(sentence(each.remedy))), actionsOf(state, each)), { size: 20, what: 'ul' })));
+}
+
+/** A recovery loses data, and is the last resort. Folded away, it does not fill a phone's first screen. */
+function remedyOf({ cause, remedy }) {
+  const [usual, ...last] = cause === 'no-quorum' ? remedy.split(/ (?=If that is impossible|Only if the other voters)/) : [remedy];
+  return [
+    h('p.remedy', {}, h('strong', {}, 'What to do: '), withCommands(sentence(usual))),
+    last.length > 0 && h('details', {}, h('summary', {}, 'If the other voters are lost for good'),
+      h('p', {}, withCommands(sentence(last.join(' '))))),
+  ];
 }
 
 /** An item about many nodes has no button: it would act on only one of them. */

@@ -1,7 +1,7 @@
 // Services that fail over: where each runs, and why it does not.
 
 import { h } from '../core/dom.js';
-import { ended, many } from '../core/format.js';
+import { ended, few, many } from '../core/format.js';
 import { look, serviceStates } from '../core/words.js';
 import { manageService, moveService, startService, stopService } from '../dialogs/services.js';
 import { mayAct } from './actions.js';
@@ -12,11 +12,11 @@ import { nodeUrl } from './nodes.js';
 export function services(state) {
   const all = state.cluster.services ?? [];
   return all.length > 0 && h('section.card', { key: 'services', 'aria-labelledby': 'services' },
-    h('header', {}, h('h2', { id: 'services' }, 'Services')),
+    h('header', {}, h('h2', { id: 'services' }, 'Services'), h('a', { href: '#/services' }, 'Details')),
     bounded('services', all, service => serviceRow(state, service), { size: 20 }));
 }
 
-function serviceRow(state, service) {
+export function serviceRow(state, service, { withNodes = false } = {}) {
   const { name, node, definition, reports } = service;
   const { restarts, problem } = reports.find(report => report.node === node)?.condition ?? {};
   const failed = reports.filter(report => report.condition.failedRound === definition.round);
@@ -33,7 +33,20 @@ function serviceRow(state, service) {
       restarts > 0 && h('span.quiet', {}, ` · ${many(restarts, 'restart')}`)),
     h('span.quiet', {}, definition.spec.resources.map(resource => resource.name).join(', ')),
     h('div.actions', {}, mayAct(state) && buttons(state, service, failed.length > 0)),
-    reasons.length > 0 && h('p.reason', {}, reasons.map(ended).join(' ')));
+    reasons.length > 0 && h('p.reason', {}, reasons.map(ended).join(' ')),
+    withNodes && h('p.reason.quiet', {}, placesOf(service)));
+}
+
+/** Where it may run, and what each node has last reported. */
+function placesOf({ definition: { spec, round }, reports }) {
+  const word = ({ current, condition }) => {
+    if (!current) return 'no current report';
+    return condition.failedRound === round ? 'failed' : condition.phase;
+  };
+  return [
+    `May run on ${spec.nodes ? few(spec.nodes) : 'any node'}${spec.prefer?.length ? `, preferably ${few(spec.prefer)}` : ''}`,
+    reports.length > 0 && `Reports: ${few(reports.map(report => `${report.node} (${word(report)})`))}`,
+  ].filter(Boolean).map(ended).join(' ');
 }
 
 /** A stale state is never shown as good. */
