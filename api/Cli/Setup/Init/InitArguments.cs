@@ -47,8 +47,9 @@ internal sealed partial class InitArguments
     };
 
     private readonly IpmiArguments _ipmi = new();
+    private readonly WatchdogArguments _watchdog = new();
 
-    private Option[] Options => [.. _ipmi.Options, _arbiters, _spaces, _noLockd, _remoteApi];
+    private Option[] Options => [.. _ipmi.Options, .. _watchdog.Options, _arbiters, _spaces, _noLockd, _remoteApi];
 
     public void AddTo(Command command)
     {
@@ -91,7 +92,7 @@ internal sealed partial class InitArguments
             "nodes:",
             .. nodes.Select(node => node.Split('=', 2)).Select(parts =>
                 $"  - {{ name: {YamlText.Quoted(parts[0])}, addresses: {YamlText.List(DeviceOptions.Split(parts[^1]))}, "
-                + $"arbiter: {Flag(arbiters.Contains(parts[0]))} }}"),
+                + (arbiters.Contains(parts[0]) ? "arbiter: true }" : $"watchdog: {_watchdog.Section(result)} }}")),
             $"lockd: {(result.GetValue(_noLockd) ? "false" : $"{{ spaces: {YamlText.List(spaces)} }}")}",
             $"api: {{ remote: {Flag(result.GetValue(_remoteApi))} }}",
         ];
@@ -100,7 +101,7 @@ internal sealed partial class InitArguments
             ClusterDescription description = ClusterDescription.Of(YamlFile.Parse(string.Join('\n', lines), Source), Source);
             RequireNodes("--arbiter", arbiters, description);
             var secrets = new SharedSecrets();
-            string? text = _ipmi.Read(result, description, secrets, console);
+            string? text = WatchdogArguments.AddDevices(_ipmi.Read(result, description, secrets, console), description);
             return new ClusterInput(
                 description, text is null ? null : FencingFile.Of(YamlFile.Parse(text, Source), Source), text, secrets);
         }

@@ -9,6 +9,9 @@ namespace Cluster.Api.Cli.Setup;
 /// <summary>The options of <c>clusterctl init</c> that give each node an IPMI device.</summary>
 internal sealed class IpmiArguments
 {
+    public const string FileHead =
+        "# Written by 'clusterctl init', for 'clusterctl device apply'. See docs/fencing/devices.md.\ndevices:\n";
+
     private const int IpmiPort = 623;
     private const string CommonSecret = "secrets/ipmi";
 
@@ -67,8 +70,7 @@ internal sealed class IpmiArguments
                 ExitCode.Usage, "--ipmi-password-file names two files for one BMC. Use NODE=FILE for each exception.");
         }
 
-        var text = new StringBuilder(
-            "# Written by 'clusterctl init', for 'clusterctl device apply'. See docs/fencing/devices.md.\ndevices:\n");
+        var text = new StringBuilder(FileHead);
         foreach ((string node, string address) in bmcs)
         {
             string secret = files.Contains(node) ? $"{CommonSecret}-{node}" : CommonSecret;

@@ -43,6 +43,21 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public async Task A_watchdog_becomes_the_second_level_of_each_node_but_an_arbiter()
+    {
+        string[] watchdog = ["--watchdog", "/nonexistent/dog", "--watchdog-module", "mock_wdt", "--arbiter", "n3"];
+        Succeeded(await _bench.InitAsync("prod", [.. ThreeNodes, .. _bench.Ipmi, .. watchdog]));
+
+        DaemonConfiguration node = await InstalledAsync("n2");
+        Assert.Equal(("/nonexistent/dog", "mock_wdt"), (node.Watchdog?.Device, node.Watchdog?.Module));
+        Assert.Null((await InstalledAsync("n3")).Watchdog);
+        Assert.Equal(
+            ["dog-n1 2", "dog-n2 2"],
+            FencingFile.Read(Path.Combine(node.BaseDirectory, "fencing.yaml")).Devices
+                .Where(each => each.Value.Agent == "watchdog").Select(each => $"{each.Key} {each.Value.Level}"));
+    }
+
+    [Fact]
     public async Task A_description_carries_links_roles_settings_and_secrets_into_the_shares()
     {
         _bench.Write("in/secrets/pdu", Password);
