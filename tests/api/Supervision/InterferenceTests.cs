@@ -39,11 +39,11 @@ public sealed class InterferenceTests : IDisposable
         string second = $"b: {{ nodes: [{node}], resources: [{{ {other} }}] }}";
 
         Assert.Contains(problem ?? "b was created", await ApplyAsync(first, second), StringComparison.Ordinal);
-        Assert.Equal(problem is null ? 2 : 0, _cluster.Submitted);
+        Assert.Equal(problem is null ? 1 : 0, _cluster.Submitted);
 
         await ApplyAsync(first);
         Assert.Contains(problem ?? "is unchanged", await ApplyAsync(second), StringComparison.Ordinal);
-        Assert.Equal(problem is null ? 2 : 1, _cluster.Submitted);
+        Assert.Equal(1, _cluster.Submitted);
     }
 
     [Theory]
