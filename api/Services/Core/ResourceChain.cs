@@ -52,7 +52,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         var chain = new ResourceChain(origins.Length, null, mutations);
         for (int at = 0; at < origins.Length; at++)
         {
-            chain._links[at] = origins[at] < 0 ? new ResourceLink() : _links[origins[at]];
+            chain._links[at] = origins[at] < 0 ? new ResourceLink { IsNew = true } : _links[origins[at]];
         }
 
         return chain;

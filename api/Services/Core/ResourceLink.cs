@@ -9,6 +9,9 @@ internal sealed class ResourceLink
 
     public ResourceRole Role { get; set; }
 
+    /// <summary>This supervisor has seen an edit add it. Below feature level 14 its role does not show that.</summary>
+    public bool IsNew { get; init; }
+
     public bool IsBlocked { get; set; }
 
     public bool IsDegraded { get; set; }

@@ -21,6 +21,9 @@ public sealed record ResourceOrder(string Service, ResourceSpec Resource, Resour
     /// <summary>Whether this node does not hold the service, so that no supervisor can have left it running here.</summary>
     public bool IsStandby { get; init; }
 
+    /// <summary>Whether it was added while the service ran, so that nothing but a recorded start can have begun it.</summary>
+    public bool IsAdded { get; init; }
+
     /// <summary>Whether it probes a resource again that is known as stopped. Only a sign of a copy then counts.</summary>
     public bool IsLook { get; init; }
 

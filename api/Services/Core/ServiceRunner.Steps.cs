@@ -45,6 +45,7 @@ internal sealed partial class ServiceRunner
             Earlier = [.. spec.Resources.Take(step.Index)],
             IsStandby = service.Node != here.Host.Name,
             IsForeign = service.Node != here.Host.Name && !ServicePlacement.Allows(service, here.Host.Name),
+            IsAdded = chain.Links[step.Index] is { Role: ResourceRole.Added } or { IsNew: true },
             IsLook = chain.Links[step.Index].IsStale,
         };
         _action = (step.Index, order, isEdit);

@@ -71,7 +71,9 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
                select new Copy(space, table, mount, peers is not null && host.Any(each => each.Peers == peers)),
         ];
         HashSet<ulong> mounts = [.. copies.Select(copy => copy.Mount.Id)];
-        if (processes.FindAll(process => device.IsUsedBy(process, mounts)) is { Count: > 0 } users)
+        var sockets = new BoundSockets(mounts);
+        if (processes.FindAll(process => device.IsUsedBy(process, mounts) || sockets.AreHeldBy(process))
+            is { Count: > 0 } users)
         {
             Leftover ending = End(users, signal);
             if (ending.IsEnding && signal == Libc.SIGKILL && isClaimed is not null && copies.Length > 0)
@@ -100,7 +102,11 @@ internal sealed class MountFootprint(MountedDevice device, string directory, boo
     {
         int descriptor = Libc.open(folder, Libc.O_PATH | Libc.O_CLOEXEC);
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        return LocalProcess.LinkOf($"/proc/self/fd/{descriptor}") ?? folder;
+        string path = LocalProcess.LinkOf($"/proc/self/fd/{descriptor}") ?? folder;
+
+        // The kernel appends this to a bind mount whose source is gone.
+        const string Deleted = " (deleted)";
+        return path.EndsWith(Deleted, StringComparison.Ordinal) && !Path.Exists(path) ? path[..^Deleted.Length] : path;
     }
 
     private Leftover End(List<LocalProcess> users, int signal)

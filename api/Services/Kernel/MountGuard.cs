@@ -74,9 +74,10 @@ internal sealed class MountGuard(ResourcePrograms programs, string folder)
             return null;
         }).ConfigureAwait(false);
 
-        // Left to itself, the agent errs towards "running", and a check or probe changes nothing.
+        // Left to itself, the agent errs towards "running", and a check or probe changes nothing. A stop that has only failed is
+        // repeated while it has time left.
         return problem is null ? answer
-            : isStop ? new ResourceResult(ResourceOutcome.TimedOut, problem)
+            : isStop ? new ResourceResult(ResourceOutcome.Failed, problem)
             : order.Action == ResourceAction.Start ? new ResourceResult(ResourceOutcome.Failed, problem, WasCalled: false)
             : null;
     }

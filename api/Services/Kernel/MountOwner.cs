@@ -26,31 +26,45 @@ internal sealed class MountOwner(ResourceOrder order, string record, ResourcePro
     public MountEntry? Find(MountEntry[] table)
     {
         MountEntry[] stack = Array.FindAll(table, mount => mount.Point == Directory);
-        string known = BestEffort.ReadText(record) ?? "";
+        string? known = BestEffort.ReadText(record);
+        string mark = stack.Length == 0 ? "" : MountedDevice.MarkOf(Directory) ?? "";
 
-        // Without a record, a start or a supervisor of 0.9.0 may have mounted whatever the holder has there.
-        MountEntry? own = Array.Find(stack, mount => KeyOf(mount) == known || Fits(mount, table))
-            ?? (known.Length == 0 && !order.IsStandby && !order.IsForeign ? stack.FirstOrDefault() : null);
-        string key = own is null ? None : KeyOf(own);
-        if (key != known && !BestEffort.Change(() => File.WriteAllText(record, key)))
+        // A start, or a supervisor of 0.9.0, which left no record, may have mounted whatever the holder has there.
+        bool takesAny = (known is null ? !order.IsAdded : known.Length == 0) && !order.IsStandby && !order.IsForeign;
+        MountEntry? own = Array.Find(stack, mount => IsRecorded(mount) || Fits(mount, table))
+            ?? (takesAny ? stack.FirstOrDefault() : null);
+        string text = own is null ? None : $"{KeyOf(own)}\0{own.Root}\0{mark}";
+        if (text != known)
         {
-            Forget();
+            Write(text);
         }
 
         return own;
+
+        // The source of a bind mount may be renamed or deleted. Its inode stays, but only the top mount shows that.
+        bool IsRecorded(MountEntry mount) => known?.Split('\0') is [var key, var root, var formerMark] && key == KeyOf(mount)
+            && (root == mount.Root || formerMark == mark || mount != stack[^1]);
     }
 
     /// <summary>Before a start on the empty folder: what is mounted there next is the resource's.</summary>
-    public void Forget() => File.Delete(record);
+    public void Forget() => Write("");
 
     // The kernel reuses the ids of mounts and the numbers of devices.
-    private static string KeyOf(MountEntry mount) => $"{mount.Id} {mount.Device} {mount.Root} {mount.Type} {mount.Source}";
+    private static string KeyOf(MountEntry mount) => $"{mount.Id} {mount.Device} {mount.Type} {mount.Source}";
 
     /// <summary>The folder in <c>server:/export</c> or <c>//server/share</c>.</summary>
     private static string? ExportOf(string source) =>
         source.LastIndexOf(":/", StringComparison.Ordinal) is >= 0 and var colon ? source[(colon + 1)..].Trim('/')
         : source.Split('/', 4) is ["", "", _, var share] ? share.Trim('/')
         : null;
+
+    private void Write(string text)
+    {
+        if (!BestEffort.Change(() => File.WriteAllText(record, text)))
+        {
+            File.Delete(record);
+        }
+    }
 
     private bool Fits(MountEntry mount, MountEntry[] table)
     {

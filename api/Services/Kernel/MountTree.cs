@@ -65,7 +65,8 @@ internal sealed class MountTree
             .Concat(host)
             .Where(copy => places.Contains(copy.Place))
             .Select(copy => copy.Mount.Id));
-        return processes.FindAll(process => MountedDevice.HasFileOn(process, mounts, devices));
+        var sockets = new BoundSockets(mounts);
+        return processes.FindAll(process => MountedDevice.HasFileOn(process, mounts, devices) || sockets.AreHeldBy(process));
     }
 
     /// <summary>What is mounted, and on which folder of which file system. That is the same in every namespace.</summary>

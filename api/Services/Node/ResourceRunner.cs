@@ -101,9 +101,10 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                 await _kernel.ClearAsync(order, deadline - BootTime.Now).ConfigureAwait(false);
             }
 
-            // A failed probe may be excused by the absence of an earlier resource.
+            // A failed probe may be excused by the absence of an earlier resource, and a failed look shows no copy.
             bool seemsStopped = result.Outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable
-                || (result.Outcome == ResourceOutcome.Failed && (order.Earlier.Count > 0 || order.IsLook));
+                || (result.Outcome == ResourceOutcome.Failed && order.Earlier.Count > 0)
+                || (order.IsLook && result.Outcome != ResourceOutcome.Success);
             return order.Action == ResourceAction.Probe && seemsStopped && result.Leftover is null
                 ? result with { Leftover = await _kernel.FindAsync(order).ConfigureAwait(false) }
                 : result;

@@ -16,6 +16,7 @@ internal static unsafe partial class Libc
     public const int SIG_UNBLOCK = 1;
     public const int SYS_pidfd_send_signal = 424;
     public const int SYS_pidfd_open = 434;
+    public const int SYS_pidfd_getfd = 438;
 
     /// <summary>The size of <c>siginfo_t</c> in integers.</summary>
     public const int SignalInformationWords = 32;

@@ -55,6 +55,8 @@ internal sealed partial class ServiceWorld
     /// <summary>Each start and stop, as in <c>n1 start ip</c>.</summary>
     public List<string> Actions { get; } = [];
 
+    public List<ResourceOrder> Orders { get; } = [];
+
     public List<string> Fenced { get; } = [];
 
     public ServiceList View => _list ??= ServiceProjection.Of(_state, "n1");
@@ -255,6 +257,7 @@ internal sealed partial class ServiceWorld
         long began = Now;
         long? timeout = machine.TimeoutOf(order);
         CheckOrder(machine, order);
+        Orders.Add(order);
         machine.BusyUntil = Math.Max(Now, machine.BusyUntil) + (timeout ?? machine.SlowMs) + Dice.Next(1, 400);
         After(machine.BusyUntil - Now, () =>
         {

@@ -30,6 +30,18 @@ public sealed partial class SupervisorTests
     }
 
     [Fact]
+    public void Only_the_orders_for_an_added_resource_are_marked_so_also_by_the_next_supervisor()
+    {
+        Begin(new ServiceSpec());
+        _world.Kill(N1, 1000);
+
+        _world.Edit(0);
+
+        Assert.True(_world.Until(() => N1.Extras.Count > 0));
+        Assert.All(_world.Orders, order => Assert.Equal(order.Resource.Name == "exporter", order.IsAdded));
+    }
+
+    [Fact]
     public void A_removed_resource_that_does_not_stop_costs_nothing_and_can_be_abandoned_by_force()
     {
         Begin(new ServiceSpec());

@@ -53,6 +53,90 @@ public sealed class OwnMountTests
     });
 
     [Fact]
+    public Task An_added_resource_takes_only_what_its_own_start_has_mounted() => RunAsync(async () =>
+    {
+        Shell("disk; spare; idle reader 'cd data'");
+        ResourceOrder added = Mount("device=/run/spare") with { IsAdded = true };
+
+        Assert.Null(await ProbeAsync(added));
+        Assert.Null(await StopAsync(added));
+        Shell("runs reader; test -e data/lost+found");
+
+        // The supervisor has died during the start.
+        new MountOwner(added, "/run/web.it.mount", Local).Forget();
+        await ExpectAsync(added, ResourceOutcome.Success);
+    });
+
+    [Fact]
+    public Task A_bind_mount_is_stopped_after_its_source_was_renamed_or_deleted() => RunAsync(async () =>
+    {
+        Shell("mount -t tmpfs source volume");
+        string[] changes = ["mv volume/www volume/old", "rmdir volume/www"];
+        foreach (string change in changes)
+        {
+            Shell("mkdir volume/www");
+            await ExpectAsync(Start(s_bind), ResourceOutcome.Success);
+            Shell(change);
+
+            Assert.Null(await StopAsync(s_bind));
+
+            Shell("not grep ' /run/data ' /proc/self/mountinfo");
+        }
+    });
+
+    [Fact]
+    public Task A_process_that_has_only_bound_a_socket_on_the_mount_is_ended() => RunAsync(async () =>
+    {
+        Shell("""
+            disk
+            listen() {
+              python3 -c "import os, socket; end = socket.socket(socket.AF_UNIX); end.bind('$2'); os.unlink('$2')
+            end.set_inheritable(True); os.execlp('$1', '$1', '300')" >>errors 2>&1 </dev/null &
+              await runs "$1"
+            }
+            cp /bin/sleep bin/server; cp /bin/sleep bin/neighbour
+            listen server data/socket; listen neighbour volume/socket
+            """);
+
+        Assert.Null(await StopAsync(Mount()));
+
+        Shell("not runs server; runs neighbour; not mountpoint data");
+    });
+
+    [Fact]
+    public Task A_stop_behind_a_check_that_still_hangs_has_not_used_up_its_time() => RunAsync(async () =>
+    {
+        var kernel = new KernelCheck(Local, TextWriter.Null);
+        var release = new TaskCompletionSource<string?>();
+        await kernel.RunAsync(Mount(), TimeSpan.Zero, () => release.Task.GetAwaiter().GetResult());
+        ResourceOrder stop = Mount() with { Action = ResourceAction.Stop };
+        var timer = new StopTimer(SupervisorMutations.None);
+        timer.Start(stop.Resource);
+
+        ResourceResult result = await new MountGuard(Local, "/run")
+            .RunAsync(stop, kernel, () => throw new InvalidOperationException("the agent was called"));
+
+        release.SetResult(null);
+        Assert.NotEqual(ResourceOutcome.Success, result.Outcome);
+        Assert.Equal(StopSetback.HasTimeLeft, timer.Take(stop.Action, result));
+    });
+
+    [Fact]
+    public Task A_look_that_times_out_asks_the_kernel() => RunAsync(async () =>
+    {
+        Shell("disk");
+        ResourceOrder look = Mount() with { IsLook = true, IsStandby = true };
+        Shell("mkdir -p ocf/resource.d/heartbeat; echo 'sleep 300' | install /dev/stdin ocf/resource.d/heartbeat/Filesystem");
+        var hanging = new ResourcePrograms("/run/ocf", new("/run"), name => name == "PATH" ? "/usr/bin:/bin" : null);
+
+        ResourceResult result = await new ResourceRunner(hanging, "/run", TextWriter.Null)
+            .RunAsync(look with { Resource = look.Resource with { CheckTimeoutMs = 100 } });
+
+        Assert.Equal(ResourceOutcome.TimedOut, result.Outcome);
+        Assert.Matches("still mounted at /run/data", result.Leftover);
+    });
+
+    [Fact]
     public Task A_disk_that_has_replaced_the_resources_fails_the_check_and_stays() => RunAsync(async () =>
     {
         Shell("disk; spare");
