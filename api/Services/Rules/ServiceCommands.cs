@@ -101,6 +101,7 @@ public static class ServiceCommands
             ServiceVersion = report.ServiceVersion,
             Holds = report.Holds,
             Works = report.Condition is { Phase: ServicePhase.Running, Unchecked: not true },
+            SparesCopy = report.Condition.Spared == true,
             IsUnblocked = report.Condition.Phase != ServicePhase.Blocked,
             Value = JsonSerializer.Serialize(report.Condition, ApiJson.Default.ServiceCondition),
             FenceReason = report.Fence ? $"service {name} can't be stopped: {report.Condition.Problem}" : "",

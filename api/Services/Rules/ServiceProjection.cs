@@ -82,14 +82,14 @@ public static class ServiceProjection
 
     private static Func<ServiceDocument?> Service(SavedService saved, ClusterState state, ServiceHostDocument[] hosts)
     {
-        List<(string Node, ulong Version, bool IsCurrent, bool IsFenced, string Value)> reports = [];
+        List<(string Node, ulong Version, bool IsCurrent, string Value)> reports = [];
         foreach (var report in saved.Reports)
         {
             if (state.FindNode(new NodeId(report.Node)) is { } node)
             {
                 bool mayRun = node.State is NodeLifeState.Up or NodeLifeState.Down;
                 bool isCurrent = mayRun && node.Incarnation.Value == report.Incarnation;
-                reports.Add((node.Name, report.Version, isCurrent, node.State == NodeLifeState.Fenced, report.Value));
+                reports.Add((node.Name, report.Version, isCurrent || node.MayRunCopy(report), report.Value));
             }
         }
 
@@ -117,8 +117,7 @@ public static class ServiceProjection
                 .. from report in reports
                    let condition = Read(report.Value, ApiJson.Default.ServiceCondition)
                    where condition is not null
-                   let outlasts = condition.Spared == true && !report.IsFenced
-                   select new ServiceReportDocument(report.Node, report.Version, report.IsCurrent || outlasts, condition),
+                   select new ServiceReportDocument(report.Node, report.Version, report.IsCurrent, condition),
             ],
         };
     }

@@ -135,7 +135,7 @@ internal sealed partial class ServiceWorld
 
     private MonotonicTime Time => new(Now * 1_000_000);
 
-    private NodeRecord NodeOf(ServiceMachine machine) => _state.FindNode(new NodeId(machine.Id))!;
+    public NodeRecord NodeOf(ServiceMachine machine) => _state.FindNode(new NodeId(machine.Id))!;
 
     private bool Reaches(ServiceMachine machine) =>
         machine.IsOn && Now >= Math.Max(NoQuorumUntil, Math.Max(machine.CutUntil, machine.PausedUntil));

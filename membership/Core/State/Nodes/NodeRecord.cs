@@ -214,6 +214,15 @@ public sealed class NodeRecord
 
     internal SortedDictionary<string, string> LabelMap { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>
+    /// Whether a copy of a service that it has left alone may still run. That ends as a claim does (S11): by a reboot, or by
+    /// evidence other than a fabric cut, which leaves an address answering.
+    /// </summary>
+    public bool MayRunCopy(SavedServiceReport report) => report is { SparesCopy: true }
+        && (report.BootId == BootId || report.BootId.Length == 0 || BootId.Length == 0)
+        && !(State == NodeLifeState.Fenced
+            && (ConfirmedBy.Length > 0 || FailoverRules.MovesService(Evidence, Evidence.ConfirmedByHuman)));
+
     /// <summary>Whether a join comes from another boot than the newest incarnation ran on; false if either is unknown.</summary>
     internal bool HasRebooted(NodeJoin join) => BootId.Length > 0 && join.BootId.Length > 0 && BootId != join.BootId;
 

@@ -53,6 +53,16 @@ internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupT
             return context.Refused(OutcomeCode.Conflict, $"service {write.Name} was changed meanwhile; try again");
         }
 
+        // A node that has left can't be confirmed as stopped, so a removal is the way out if its machine is lost.
+        if (known?.Reports.FirstOrDefault(each => nodes.Find(new NodeId(each.Node)) is { } node && node.MayRunCopy(each)
+            && (write.OnlyIfFree || (write.Value.Length == 0 && node.State != NodeLifeState.Left))) is { } copy)
+        {
+            return context.Refused(
+                OutcomeCode.WrongState,
+                $"service {write.Name} may be running on {nodes.Find(new NodeId(copy.Node))!.Name}; start that node's "
+                + "supervisor, hand the service back if it is unmanaged, and stop it first");
+        }
+
         if ((write.OnlyIfFree || write.Value.Length == 0)
             && groups.Find(ServiceNames.GroupOf(write.Name)) is { Phase: not GroupPhase.Empty })
         {
@@ -117,12 +127,15 @@ internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupT
             return refusal;
         }
 
+        bool spares = report.SparesCopy && context.FeatureLevel >= FeatureLevels.Rules;
         SavedServiceReport own = new()
         {
             Node = report.Node,
             Incarnation = report.Incarnation,
             Version = context.Index.Value,
             Value = report.Value,
+            SparesCopy = spares,
+            BootId = spares ? node.BootId : "",
         };
         SavedServiceReport[] reports =
         [
