@@ -23,6 +23,15 @@ internal sealed partial class ServiceRunner
             || (result.Outcome == ResourceOutcome.Unusable && (result.WasCalled ? needsNothing : !mayBeOnDisk));
     }
 
+    /// <summary>
+    /// Whether the check after a start may fail for lack of a later resource, as a proxy's does without its backend. The first
+    /// regular round then judges it. Nothing starts on a disk or an address that has not passed.
+    /// </summary>
+    private static bool MayNeedLater(ResourceChain chain, int index, ResourceSpec resource) =>
+        chain.Links[index] is { Mark: ResourceMark.Started, Role: ResourceRole.Needed }
+        && !ServiceEdits.IsStorage(resource) && SharedResources.AddressOf(resource) is null
+        && chain.Links.Skip(index + 1).Any(later => later is { Mark: ResourceMark.Stopped, Role: ResourceRole.Needed });
+
     private void Order(
         (int Index, ResourceAction Action) step, bool isEdit, ResourceChain chain, ServiceDocument service, Surroundings here,
         SupervisorEffects effects)

@@ -179,6 +179,11 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         StopSetback? setback = isStopping && !action.IsEdit ? _stopTimer.Take(action.Order.Action, result) : null;
         bool hasTimeLeft = isStopping ? setback is null or StopSetback.HasTimeLeft
             : link.Mark == ResourceMark.Started && here.Now < link.ConfirmBy;
+        if (!isStopping && !hasTimeLeft && result.WasCalled && MayNeedLater(chain, action.Index, action.Order.Resource))
+        {
+            outcome = ResourceOutcome.Success;
+        }
+
         bool hasFailed = chain.Take(action.Index, action.Order.Action, result with { Outcome = outcome }, hasTimeLeft);
         if (action.Order.Action == ResourceAction.Probe)
         {

@@ -109,6 +109,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>The second resource's check fails while the first is stopped, as a database's does without its disk.</summary>
     public bool CheckNeedsFirst { get; set; }
 
+    /// <summary>The first resource's check fails while the second is stopped, as a proxy's does without its backend.</summary>
+    public bool CheckNeedsSecond { get; set; }
+
     /// <summary>When set, its reports time out and collect here.</summary>
     public List<Command>? Parked { get; set; }
 
@@ -149,6 +152,7 @@ internal sealed class ServiceMachine(uint id)
                 Runs[resource] &= StopFails || StopLies;
                 return StopFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
             case var _ when CheckNeedsCondition && LacksCondition:
+            case ResourceAction.Check when CheckNeedsSecond && resource == 0 && !Runs[1]:
             case var _ when CheckNeedsFirst && resource == 1 && !Runs[0]:
                 return ResourceOutcome.Failed;
             case ResourceAction.Check when ChecksLikeLvm:

@@ -76,6 +76,22 @@ public sealed partial class SupervisorTests
         Assert.DoesNotContain("n2 start ip", _world.Actions);
     }
 
+    [Theory]
+    [InlineData("nginx", "n1")]
+    [InlineData("Filesystem", "n2")]
+    public void A_check_may_need_a_later_resource_unless_it_is_of_a_disk(string agent, string node)
+    {
+        N1.CheckNeedsSecond = true;
+        ResourceSpec[] resources = [new() { Name = "ip", Agent = agent }, new() { Name = "db", Agent = "pgsql" }];
+        ServiceSpec spec = ServiceRules.Normalized(new() { Prefer = ["n1"], Restarts = 0, Resources = resources });
+
+        _world.Apply(ServiceCommands.Define(_world.View, "web", spec, "ada", isForced: false)!);
+        _world.Run(60_000);
+
+        AssertRunsOn(node);
+        Assert.Equal(node == "n1", _world.Actions.Contains("n1 start db"));
+    }
+
     [Fact]
     public void A_probe_that_fails_for_lack_of_a_condition_blocks_no_other_node()
     {
