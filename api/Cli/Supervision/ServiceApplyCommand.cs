@@ -32,7 +32,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
     private readonly Option<bool> _force = new("--force")
     {
         Description = "Change the resources of a service that may be running. What only the former ones would stop is left. "
-            + "Also overrule an agent's validate-all.",
+            + "Also overrule an agent's validate-all, and the findings that services or units disturb each other.",
     };
 
     private readonly Option<bool> _wait = new("--wait") { Description = "Wait until the services run, or have failed." };

@@ -13,6 +13,9 @@ public sealed record ServiceReview(
     /// <summary>The units that systemd starts or stops together with the service's own. Absent before 0.10.0.</summary>
     public IReadOnlyList<string>? TiedUnits { get; init; }
 
+    /// <summary>The errors that <c>force</c> overrules, and that an unchanged resource is not refused for.</summary>
+    public IReadOnlyList<string>? Overrulable { get; init; }
+
     /// <summary>Whether an agent's own validation rules out a start on this node. The warnings give the reason.</summary>
     public bool Rejected { get; init; }
 

@@ -65,16 +65,17 @@ internal static class ServiceCheck
         (string Node, IPAddress Address)[] members =
             HarmfulResources.HasAddress(spec) ? await MemberAddresses.ReadAsync(cluster, cancellation).ConfigureAwait(false) : [];
         ServiceDocument[] others = [.. list.Services.Where(other => other.Name != name)];
-        string[] harms =
-        [
-            .. HarmfulResources.Of(spec, members),
-            .. others.SelectMany(other => Interference.Between(name, spec, other.Name, other.Definition.Spec)),
-        ];
+        string[] harms = [.. HarmfulResources.Of(spec, members)];
         RefuseShared(name, spec, list, []);
         if (harms.Length > 0 && !isDefined)
         {
             throw Invalid(name, harms);
         }
+
+        string[] ClashesOf(ServiceSpec one) =>
+            [.. others.SelectMany(other => Interference.Between(name, one, other.Name, other.Definition.Spec))];
+        string[] clashes = ClashesOf(spec);
+        RefuseUnless(isDefined || isForced, name, clashes.Except(present is null ? [] : ClashesOf(present.Definition.Spec)));
 
         string question = Question(spec);
         ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
@@ -87,7 +88,7 @@ internal static class ServiceCheck
         }
 
         List<(string Node, ServiceReview Review)> reviews = [];
-        List<string> warnings = [.. harms];
+        List<string> warnings = [.. harms, .. clashes];
         foreach ((ServiceHostDocument host, ServiceReview? answer) in allowed.Zip(answers))
         {
             if (answer is not null)
@@ -112,17 +113,25 @@ internal static class ServiceCheck
                         + "systemctl enable --now cluster-services");
         }
 
-        if (Merged(reviews, review => review.Errors) is { Length: > 0 } errors)
+        if (Merged(reviews, review => [.. review.Errors.Except(review.Overrulable ?? [])]) is { Length: > 0 } errors)
         {
             throw Invalid(name, errors);
         }
+
+        // Each of these findings begins with its resource's name.
+        ResourceSpec[] newUnits = [.. spec.Resources!.Where(each => each.Unit is not null
+            && present?.Definition.Spec.Resources!.Any(former => former.Unit == each.Unit) != true)];
+        string[] starters = Merged(reviews, review => review.Overrulable ?? []);
+        RefuseUnless(isForced, name, starters.Where(
+            text => newUnits.Any(each => text.StartsWith($"{each.Name}: ", StringComparison.Ordinal))));
 
         UniqueParameter[] unique =
             [.. reviews.SelectMany(each => each.Review.Unique ?? []).DistinctBy(each => (each.Agent, each.Name))];
         RefuseShared(name, spec, list, unique);
         string[] tied = [.. reviews.SelectMany(each => each.Review.TiedUnits ?? []).Distinct()];
         string[] ties = [.. others.SelectMany(other => Interference.OfUnits(name, tied, other.Name, other.Definition.Spec))];
-        warnings.AddRange(ties.Length == 0 || isDefined ? ties : throw Invalid(name, ties));
+        RefuseUnless(isForced || (present is not null && newUnits.Length == 0), name, ties);
+        warnings.AddRange([.. starters, .. ties]);
 
         // An agent may reject on a standby what it accepts on the holder, and one node is enough to run the service.
         bool isOverruled = isDefined || (isForced && present?.Node is null);
@@ -191,6 +200,14 @@ internal static class ServiceCheck
             StopTimeoutMs = advised.Max(each => each?.StopTimeoutMs),
             CheckTimeoutMs = advised.Max(each => each?.CheckTimeoutMs),
         };
+    }
+
+    private static void RefuseUnless(bool isOverruled, string name, IEnumerable<string> findings)
+    {
+        if (!isOverruled && findings.ToArray() is { Length: > 0 } faults)
+        {
+            throw Invalid(name, [.. faults, "If that is safe here, use --force"]);
+        }
     }
 
     private static void RefuseShared(string name, ServiceSpec spec, ServiceList list, UniqueParameter[] unique)

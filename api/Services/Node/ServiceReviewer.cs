@@ -64,6 +64,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         {
             Unique = [.. parts.SelectMany(part => part.Unique ?? []).Distinct()],
             TiedUnits = [.. parts.SelectMany(part => part.TiedUnits ?? []).Distinct()],
+            Overrulable = [.. parts.SelectMany(part => part.Overrulable ?? [])],
             Rejected = parts.Any(part => part.Rejected),
         };
         return JsonSerializer.Serialize(review, ApiJson.Default.ServiceReview);
@@ -73,6 +74,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
     {
         List<string> errors = [];
         List<string> warnings = [];
+        List<string> starters = [];
         ResourceSpec advised = resource;
         UniqueParameter[]? unique = null;
         string[]? tied = null;
@@ -91,7 +93,8 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
             }
             else if (resource.Unit is { } unit)
             {
-                SystemdUnit? loaded = await UnitReview.JudgeAsync(unit, programs, errors, warnings).ConfigureAwait(false);
+                SystemdUnit? loaded = await UnitReview.JudgeAsync(unit, programs, errors, warnings, starters)
+                    .ConfigureAwait(false);
                 advised = loaded is null ? resource : UnitReview.Advise(loaded, resource);
                 tied = loaded?.Tied.ToArray();
             }
@@ -116,6 +119,7 @@ internal sealed class ServiceReviewer(ResourcePrograms programs)
         {
             Unique = unique,
             TiedUnits = tied,
+            Overrulable = [.. starters.Select(text => $"{resource.Name}: {text}")],
             Rejected = isRejected,
         };
     }

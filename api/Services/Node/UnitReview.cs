@@ -15,9 +15,10 @@ internal static class UnitReview
         StopTimeoutMs = resource.StopTimeoutMs ?? TimeoutOf(unit, "TimeoutStopUSec", "ExecStop", "ExecStopPost"),
     };
 
+    /// <summary>What else starts the unit is an error, which is also added to <c>starters</c>.</summary>
     /// <returns>The unit; null if it can't be loaded.</returns>
     public static async Task<SystemdUnit?> JudgeAsync(
-        string name, ResourcePrograms programs, List<string> errors, List<string> warnings)
+        string name, ResourcePrograms programs, List<string> errors, List<string> warnings, List<string>? starters = null)
     {
         if (await SystemdUnit.ReadAsync([name], programs).ConfigureAwait(false) is not [var unit]
             || unit["LoadState"] != "loaded")
@@ -33,6 +34,7 @@ internal static class UnitReview
         else if (await UnitStarters.FindAsync(unit, programs).ConfigureAwait(false) is { } starter)
         {
             errors.Add(starter);
+            starters?.Add(starter);
         }
         else if (unit.Units("TriggeredBy").Intersect(unit.Started).Except(unit.Parts).FirstOrDefault() is { } trigger)
         {

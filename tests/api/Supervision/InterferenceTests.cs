@@ -13,6 +13,7 @@ public sealed class InterferenceTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly FakeCluster _cluster = new() { FeatureLevel = Membership.FeatureLevels.Understood };
+    private string[] _options = [];
 
     public InterferenceTests() => _cluster.Supervise("n1", "n2");
 
@@ -70,12 +71,40 @@ public sealed class InterferenceTests : IDisposable
         Assert.Contains("a was changed", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Force_overrules_a_shared_folder_and_an_unrelated_edit_then_needs_none()
+    {
+        const string Share = "{ agent: Filesystem, parameters: { device: 'nas:/www', directory: /www, fstype: nfs } }";
+        _options = ["--force"];
+        await ApplyAsync($"a: {{ resources: [{Share}] }}");
+        Assert.Contains("b was created", await ApplyAsync($"b: {{ resources: [{Share}] }}"), StringComparison.Ordinal);
+        _options = [];
+
+        string text = await ApplyAsync($"a: {{ resources: [{Share}, {{ unit: front }}] }}");
+
+        Assert.Contains("warning: a: the services a and b have the same 'directory'", text, StringComparison.Ordinal);
+        Assert.Contains("a was changed", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_else_starts_a_unit_is_refused_only_for_a_new_unit_and_without_force()
+    {
+        const string Service = "a: { resources: [{ unit: db }] }";
+        _cluster.OnInspect = (_, _) => """{"errors":["db: starts"],"overrulable":["db: starts"],"warnings":[],"resources":[]}""";
+
+        Assert.Contains("was not applied: db: starts", await ApplyAsync(Service), StringComparison.Ordinal);
+        _options = ["--force"];
+        Assert.Contains("a was created", await ApplyAsync(Service), StringComparison.Ordinal);
+        _options = [];
+        Assert.Contains("warning: a: db: starts", await ApplyAsync(Service), StringComparison.Ordinal);
+    }
+
     private async Task<string> ApplyAsync(params string[] services)
     {
         await File.WriteAllTextAsync(_folder["two.yaml"], $"services:\n  {string.Join("\n  ", services)}\n");
         await using ApiFixture api = await ApiFixture.StartAsync(_cluster);
         var terminal = new Terminal(api.Address.ToString());
-        await terminal.RunAsync(["service", "apply", "-f", _folder["two.yaml"], "--who", "ada"]);
+        await terminal.RunAsync(["service", "apply", "-f", _folder["two.yaml"], "--who", "ada", .. _options]);
         return terminal.Error + terminal.Out;
     }
 }
