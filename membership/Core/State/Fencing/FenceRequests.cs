@@ -189,7 +189,8 @@ internal sealed class FenceRequests(
 
         if (context.HasTrust
             && node is { State: NodeLifeState.Fenced, Evidence: Evidence.FabricCut }
-            && ledger.OpenOperation(node.Id, node.Incarnation) is null)
+            && (ledger.OpenOperation(node.Id, node.Incarnation) is null
+                || (context.FeatureLevel >= FeatureLevels.Rules && !groups.AnybodyWaitsFor(node))))
         {
             // A node that was only cut off may still run. This lets another machine take its place.
             node.ConfirmedFrom = confirm.Whence;
