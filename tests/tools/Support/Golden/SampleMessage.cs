@@ -18,13 +18,14 @@ public static class SampleMessage
             : kinds.Fields.Select(kind => (kind.Name, Fill(type, kind, choose)));
     }
 
-    private static IMessage Fill(MessageDescriptor type, FieldDescriptor? kind, Func<FieldDescriptor, int, object?>? choose)
+    private static IMessage Fill(
+        MessageDescriptor type, FieldDescriptor? kind, Func<FieldDescriptor, int, object?>? choose, bool withinItself = false)
     {
         IMessage message = type.Parser.ParseFrom(ByteString.Empty);
         foreach (FieldDescriptor field in type.Fields.InFieldNumberOrder())
         {
             OneofDescriptor? oneof = field.RealContainingOneof;
-            if (oneof is not null && field != (kind ?? oneof.Fields[0]))
+            if ((oneof is not null && field != (kind ?? oneof.Fields[0])) || (withinItself && IsRecursive(field)))
             {
                 continue;
             }
@@ -44,6 +45,10 @@ public static class SampleMessage
         return message;
     }
 
+    /// <summary>A message that can contain its own type does so once in a sample.</summary>
+    private static bool IsRecursive(FieldDescriptor field) =>
+        field.FieldType == FieldType.Message && field.MessageType == field.ContainingType;
+
     private static object Value(FieldDescriptor field, int copy, Func<FieldDescriptor, int, object?>? choose)
     {
         int number = (1000 * copy) + field.FieldNumber;
@@ -54,7 +59,7 @@ public static class SampleMessage
             FieldType.String => $"{field.Name} {number} ü",
             FieldType.Bytes => ByteString.CopyFrom([0, 0xFF, (byte)number]),
             FieldType.Enum => Enum.ToObject(field.EnumType.ClrType, field.EnumType.Values[^1].Number),
-            FieldType.Message => Fill(field.MessageType, null, choose),
+            FieldType.Message => Fill(field.MessageType, null, choose, IsRecursive(field)),
             FieldType.UInt32 or FieldType.Fixed32 => (uint)(100 + number),
             FieldType.UInt64 => (1UL << 40) + (ulong)number,
             FieldType.Fixed64 => 0x0123_4567_89AB_CD00 + (ulong)number,
