@@ -31,8 +31,10 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         if (refusals.Count == 0)
         {
             bool isLate = _hasReachedDevice
-                && !await runtime.ReadAsync((node, now) => node.OrderReachedDevices(order, now), cancellation).ConfigureAwait(false);
-            const string Late = "It answered too late to act within this node's turn, so it got no order. Raise its --off-timeout.";
+                && !await runtime.ReadAsync((node, now) => node.OrderReachedDevices(order, now), cancellation)
+                    .ConfigureAwait(false);
+            const string Late =
+                "It answered too late to act within this node's turn, so it got no order. Raise its --off-timeout.";
             return isLate ? new FenceLevelResult(FenceResult.Failed(FenceFailure.Unreachable, Late), refusals) : null;
         }
 

@@ -3,8 +3,8 @@ using Cluster.Consensus;
 namespace Cluster.Membership;
 
 /// <summary>
-/// How long one of two nodes waits, after its silent peer's lease is over, before it fences a peer that may run 0.9.0 or an earlier
-/// release. Such a peer keeps no schedule, and counts on these rules. They keep only the first attempts apart.
+/// How long one of two nodes waits, after its silent peer's lease is over, before it fences a peer that may run 0.9.0 or an
+/// earlier release. Such a peer keeps no schedule, and counts on these rules. They keep only the first attempts apart.
 /// </summary>
 /// <remarks>
 /// <para>Safety rests on evidence alone. The waits spare a peer within the tolerance (L5), and keep two nodes that lose each

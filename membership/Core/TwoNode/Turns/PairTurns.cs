@@ -139,7 +139,8 @@ internal sealed class PairTurns(
 
         // The first node can't use its turn before the grace of a peer that restarts is over.
         MembershipTiming timing = settings.Timing;
-        TimeSpan grace = (isFirst ? peer : own) is { IsRestarting: true } second ? timing.LeaseBound + second.RestartGrace : default;
+        TimeSpan grace =
+            (isFirst ? peer : own) is { IsRestarting: true } second ? timing.LeaseBound + second.RestartGrace : default;
         TimeSpan tolerated = grace > Tolerated(timing) ? grace : Tolerated(timing);
         TurnSchedule wanted = new(isFirst, tolerated, mine.Length, theirs.Length, timing.ClockRateBound);
         if (wanted.IsValid && With(peer.Id).Answer(request, wanted, BusyUntil(peer.Id), now) is { } offer)
