@@ -140,7 +140,10 @@ internal sealed class CellRun
             _world.Trace.Line(0, $"oracle: {judgement}");
             bool isAmiss = judgement.Excuses.Count > 0 || work.IsShutDown || (fault.Lasts && fault.Target.IsOn);
             long left = isAmiss ? began + s_watch - _world.Now : 0;
-            bool isOver = judgement.Passes ? wasGood && left <= 0 : _world.Now > began + SimTime.Of(limit);
+
+            // No product can finish while a switch is silent, so the limit counts from the end of that.
+            long silentUntil = _world.Machines.SelectMany(each => each.Bmcs).Max(bmc => bmc.Habits?.SilentUntil) ?? 0;
+            bool isOver = judgement.Passes ? wasGood && left <= 0 : _world.Now > Math.Max(began, silentUntil) + SimTime.Of(limit);
             if (isOver || judgement.IsFinal)
             {
                 return judgement;

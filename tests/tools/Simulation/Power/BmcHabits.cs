@@ -10,15 +10,16 @@ namespace Cluster.Simulation.Power;
 /// </summary>
 internal sealed class BmcHabits(World world, RandomStream random)
 {
-    private long _silentUntil;
     private (AttemptAction Action, long Until) _refused;
 
     /// <summary>Whether its agent ends an attempt when it gets no answer. Other agents ask until the deadline.</summary>
     public bool HasImpatientAgent { get; } = random.Chance(0.3);
 
-    public bool WasSilent => _silentUntil > 0;
+    public long SilentUntil { get; private set; }
 
-    public bool IsSilent => world.Now < _silentUntil;
+    public bool WasSilent => SilentUntil > 0;
+
+    public bool IsSilent => world.Now < SilentUntil;
 
     /// <summary>A cell has slow devices throughout. Other worlds must recover in a time that is made for quick ones.</summary>
     public bool Apply => world.Plan.Cell is not null || world.Now < world.FaultsEnd;
@@ -30,7 +31,7 @@ internal sealed class BmcHabits(World world, RandomStream random)
 
     public bool Refuses(AttemptAction action) => action == _refused.Action && world.Now < _refused.Until;
 
-    public void FallSilent(long span) => _silentUntil = Math.Max(_silentUntil, world.Now + span);
+    public void FallSilent(long span) => SilentUntil = Math.Max(SilentUntil, world.Now + span);
 
     /// <summary>An attempt begins, and now and then finds the switch in a restart.</summary>
     public void Approached()
