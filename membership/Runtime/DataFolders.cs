@@ -9,7 +9,7 @@ public static class DataFolders
     public static (string Cluster, uint Node)? OwnerOf(string directory) =>
         DataDirectory.OwnerOf(directory) is { } owner ? (owner.ClusterId, owner.Node.Value) : null;
 
-    /// <summary>Why a cluster's data folder can't be used with this engine; null if it can, or it is not that cluster's.</summary>
+    /// <summary>Why a cluster's data folder can't be used with this engine; null if it can, or is another's.</summary>
     public static string? EngineRefusal(string directory, string cluster, Consensus.ConsensusEngine engine)
     {
         try

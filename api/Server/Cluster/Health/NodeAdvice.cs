@@ -63,73 +63,74 @@ internal static class NodeAdvice
 
     private static AttentionDocument? Of(
         NodeDocument node, FenceOperationDocument? operation, bool isAwaited, DateTime now) => node switch
-    {
-        // A daemon replays its log only as far as a leader confirms it: until then, members look as if they never joined.
-        { State: NodeState.Absent, Stale: false } => Advice.Warning(
-            AttentionCauses.NeverJoined,
-            node.Name,
-            $"{node.Name} has never joined",
-            null,
-            $"start clusterd on {node.Name}; if it runs, see there why it can't join: clusterctl status"),
-        { State: NodeState.Down or NodeState.Fenced } when operation is { Held: { } held } => Held(node, operation, held),
-        { Stranded: true } when operation is null => Advice.Warning(
-            AttentionCauses.NodeDown,
-            node.Name,
-            $"{node.Name} has not returned since the shutdown",
-            "it held nothing, so it is not fenced and no lock space waits for it",
-            $"start {node.Name}. If it is gone for good, then, {Confirm(node)}"),
-        { State: NodeState.Down } => Down(node, operation),
-        { PendingRelease.State: WorkloadDocument.Owed }
-            when operation is { Phase: FenceOperationPhase.SwitchingOn, Attempts: [.., { Evidence: not Evidence.None }] } =>
-            Fenced(node, "it is powered on once its pods are released, or after a minute", "wait").InProgress(),
-        { State: NodeState.Fenced } when operation is { Phase: FenceOperationPhase.SwitchingOn } => Fenced(
-            node,
-            $"it is being powered on again{LastFailure(operation)}",
-            "wait; if it does not come back, power it on by hand").InProgress(),
-        { State: NodeState.Fenced } when isAwaited => Unproven(node, operation),
-        { State: NodeState.Fenced, LeftOff: true, RebootLoop: false } => Fenced(
-            node,
-            "the cluster was recovered without it, and does not power it on",
-            $"start {node.Name} with an empty data folder; if it is gone for good: clusterctl nodes remove {node.Name}"),
-        { State: NodeState.Fenced, LeftOff: true } => Advice.Warning(
-            AttentionCauses.RebootLoop,
-            node.Name,
-            $"{node.Name} is left off after a reboot loop",
-            "it failed again after each reboot, so the cluster has stopped powering it on",
-            $"find and fix the cause (clusterctl fence history {node.Name}); then power it on by hand, or run: {Unfence(node)}"),
-        { State: NodeState.Fenced, Evidence: Evidence.FabricCut } => Fenced(
-            node,
-            "it was only cut off, and its processes may still run, so it may not join yet",
-            $"reboot {node.Name}: it then joins and is unfenced. If it does not join, read its log; if the cut also separates "
-                + $"it from the other nodes, run: {Unfence(node)}"),
-        { State: NodeState.Fenced } => Fenced(
-            node,
-            "it has not come back",
-            $"wait if {node.Name} is booting; otherwise fix it, and power it on or start clusterd; it joins by itself"),
-        { State: NodeState.Left, Voting: true } => Advice.Warning(
-            AttentionCauses.VoterLeft,
-            node.Name,
-            $"{node.Name} has left and its vote is missing",
-            "the cluster survives fewer failures without it",
-            $"start clusterd on {node.Name} before another node is stopped"
-                + (node.Maintenance || now - node.ChangedAt < s_reboot
-                    ? ", or wait if it is rebooting"
-                    : $"; if it is gone for good: clusterctl nodes remove {node.Name}")),
-        { State: NodeState.Up } when operation is not null => Advice.Warning(
-            AttentionCauses.NodeFenced,
-            node.Name,
-            $"{node.Name} is about to be fenced",
-            $"{operation.Reason}{LastFailure(operation)}",
-            "wait").InProgress(),
-        { RestartGraceMs: { } grace, Suspect: not { WaitMs: null } } => Advice.Warning(
-            AttentionCauses.Restarting,
-            node.Name,
-            $"clusterd on {node.Name} is restarting",
-            "its lock managers keep their locks, and grant nothing meanwhile",
-            $"wait: unless it is back within {(node.Suspect?.WaitMs ?? grace) / 1000} s, {node.Name} is declared down")
-            .InProgress(),
-        _ => null,
-    };
+        {
+            // A daemon replays its log only as far as a leader confirms it: until then, members look as if they never joined.
+            { State: NodeState.Absent, Stale: false } => Advice.Warning(
+                AttentionCauses.NeverJoined,
+                node.Name,
+                $"{node.Name} has never joined",
+                null,
+                $"start clusterd on {node.Name}; if it runs, see there why it can't join: clusterctl status"),
+            { State: NodeState.Down or NodeState.Fenced } when operation is { Held: { } held } => Held(node, operation, held),
+            { Stranded: true } when operation is null => Advice.Warning(
+                AttentionCauses.NodeDown,
+                node.Name,
+                $"{node.Name} has not returned since the shutdown",
+                "it held nothing, so it is not fenced and no lock space waits for it",
+                $"start {node.Name}. If it is gone for good, then, {Confirm(node)}"),
+            { State: NodeState.Down } => Down(node, operation),
+            { PendingRelease.State: WorkloadDocument.Owed }
+                when operation is { Phase: FenceOperationPhase.SwitchingOn, Attempts: [.., { Evidence: not Evidence.None }] } =>
+                Fenced(node, "it is powered on once its pods are released, or after a minute", "wait").InProgress(),
+            { State: NodeState.Fenced } when operation is { Phase: FenceOperationPhase.SwitchingOn } => Fenced(
+                node,
+                $"it is being powered on again{LastFailure(operation)}",
+                "wait; if it does not come back, power it on by hand").InProgress(),
+            { State: NodeState.Fenced } when isAwaited => Unproven(node, operation),
+            { State: NodeState.Fenced, LeftOff: true, RebootLoop: false } => Fenced(
+                node,
+                "the cluster was recovered without it, and does not power it on",
+                $"start {node.Name} with an empty data folder; if it is gone for good: clusterctl nodes remove {node.Name}"),
+            { State: NodeState.Fenced, LeftOff: true } => Advice.Warning(
+                AttentionCauses.RebootLoop,
+                node.Name,
+                $"{node.Name} is left off after a reboot loop",
+                "it failed again after each reboot, so the cluster has stopped powering it on",
+                $"find and fix the cause (clusterctl fence history {node.Name}); then power it on by hand, or run: "
+                + Unfence(node)),
+            { State: NodeState.Fenced, Evidence: Evidence.FabricCut } => Fenced(
+                node,
+                "it was only cut off, and its processes may still run, so it may not join yet",
+                $"reboot {node.Name}: it then joins and is unfenced. If it does not join, read its log; if the cut also "
+                    + $"separates it from the other nodes, run: {Unfence(node)}"),
+            { State: NodeState.Fenced } => Fenced(
+                node,
+                "it has not come back",
+                $"wait if {node.Name} is booting; otherwise fix it, and power it on or start clusterd; it joins by itself"),
+            { State: NodeState.Left, Voting: true } => Advice.Warning(
+                AttentionCauses.VoterLeft,
+                node.Name,
+                $"{node.Name} has left and its vote is missing",
+                "the cluster survives fewer failures without it",
+                $"start clusterd on {node.Name} before another node is stopped"
+                    + (node.Maintenance || now - node.ChangedAt < s_reboot
+                        ? ", or wait if it is rebooting"
+                        : $"; if it is gone for good: clusterctl nodes remove {node.Name}")),
+            { State: NodeState.Up } when operation is not null => Advice.Warning(
+                AttentionCauses.NodeFenced,
+                node.Name,
+                $"{node.Name} is about to be fenced",
+                $"{operation.Reason}{LastFailure(operation)}",
+                "wait").InProgress(),
+            { RestartGraceMs: { } grace, Suspect: not { WaitMs: null } } => Advice.Warning(
+                AttentionCauses.Restarting,
+                node.Name,
+                $"clusterd on {node.Name} is restarting",
+                "its lock managers keep their locks, and grant nothing meanwhile",
+                $"wait: unless it is back within {(node.Suspect?.WaitMs ?? grace) / 1000} s, {node.Name} is declared down")
+                .InProgress(),
+            _ => null,
+        };
 
     /// <summary>Stands for all that follows from the silence: the links to the node, its log, and groups that wait.</summary>
     private static AttentionDocument? Suspect(NodeDocument node, ClusterDocument view)
