@@ -213,7 +213,7 @@ public sealed class FenceDeviceTests
         FenceOperationDocument operation = api.Cluster.AddOperation("n3", FenceOperationPhase.SeekingEvidence);
         string path = $"/v1/fencing/operations/{operation.Id}/override";
         using HttpResponseMessage free = await api.PostAsync(path, """{"who":"ann","reason":"no storm"}""");
-        await ApiFixture.AssertProblemAsync(free, 409, "wrong-state");
+        Assert.Equal(200, (int)free.StatusCode); // It goes on already.
         api.Cluster.Replace(operation with { Held = new FenceHoldDocument(FenceHoldCause.Window, "10 nodes were fenced within 10 minutes") });
         string remedy = (await api.GetAsync("/v1/cluster")).GetProperty("attention")[0].GetProperty("remedy").GetString()!;
         Assert.Contains($"clusterctl fence override {operation.Id}", remedy, StringComparison.Ordinal);

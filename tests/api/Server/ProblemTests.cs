@@ -47,7 +47,7 @@ public sealed class ProblemTests
     [InlineData("{\"reason\":7}")]
     [InlineData("{\"reason\":\"x\",\"kind\":\"explode\"}")]
     [InlineData("{\"reason\":\"x\",\"kind\":1}")]
-    [InlineData("{\"reason\":\"x\",\"force\":true}")]
+    [InlineData("{\"reason\":\"x\",\"hurry\":true}")]
     [InlineData("{\"reason\":\"x\"} trailing")]
     public async Task A_body_that_is_not_the_expected_json_is_bad_json(string body)
     {

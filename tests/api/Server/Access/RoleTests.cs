@@ -17,7 +17,7 @@ public sealed class RoleTests
     [
         "POST /v1/nodes/{name}/fence", "POST /v1/nodes/{name}/confirm-fenced", "POST /v1/nodes/{name}/unfence", "POST /v1/nodes/{name}/drain", "POST /v1/nodes/{name}/maintenance",
         "POST /v1/nodes/{name}/leave", "POST /v1/fencing/operations/{id}/override", "POST /v1/fencing/devices/{name}/probe", "POST /v1/quorum/assemble", "DELETE /v1/locks/{space}/orphans", "DELETE /v1/locks/{space}/sessions", "PUT /v1/log-level",
-        "GET /v1/fencing/devices/{name}/targets", "POST /v1/nodes/{name}/fence-drill",
+        "GET /v1/fencing/devices/{name}/targets", "POST /v1/nodes/{name}/fence-drill", "POST /v1/fencing/operations/{id}/cancel",
         "POST /v1/services/{name}/start", "POST /v1/services/{name}/stop", "POST /v1/services/{name}/move",
         "POST /v1/services/{name}/restart", "POST /v1/services/{name}/unmanage", "POST /v1/services/{name}/manage",
     ];
@@ -25,7 +25,7 @@ public sealed class RoleTests
     private static readonly string[] s_forAdmins =
     [
         "POST /v1/cluster/shutdown", "POST /v1/upgrade/hold", "POST /v1/upgrade/finalize",
-        "PUT /v1/services/{name}", "DELETE /v1/services/{name}", "PUT /v1/services/{name}/report",
+        "POST /v1/services", "PUT /v1/services/{name}", "DELETE /v1/services/{name}", "PUT /v1/services/{name}/report",
         "POST /v1/nodes", "PATCH /v1/nodes/{name}", "DELETE /v1/nodes/{name}", "PATCH /v1/settings", "PUT /v1/fencing/devices/{name}", "DELETE /v1/fencing/devices/{name}",
         "PUT /v1/fencing/topology", "GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{id}", "GET /v1/backup",
         "GET /v1/revocations", "POST /v1/revocations",

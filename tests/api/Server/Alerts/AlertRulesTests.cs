@@ -31,7 +31,8 @@ public sealed partial class AlertRulesTests
     public async Task Only_a_fault_of_the_whole_cluster_inhibits_alerts_about_another_subject()
     {
         // Each target of the last three still has an alert of its own: the source, or the item fence-not-ready.
-        const string Allowed = "= \"(Cluster(NoQuorum|CommitsStalled|NodeWithoutQuorum|FencingHeldBack)|no-fence-device)\"";
+        // All nodes share one archive.
+        const string Allowed = "= \"(Cluster(NoQuorum|CommitsStalled|NodeWithoutQuorum|FencingHeldBack)|no-fence-device|archive-failed)\"";
         string routes = await File.ReadAllTextAsync(MetricsPage.InRepository("helm/cluster/files/alertmanager.yaml"));
         string[] rules = routes.Split("- source_matchers: ")[1..];
         Assert.NotEmpty(rules);

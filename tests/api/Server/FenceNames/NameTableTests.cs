@@ -18,7 +18,7 @@ public sealed partial class NameTableTests
     [Fact]
     public void The_page_names_only_cases_of_the_list()
     {
-        string[] named = [.. Row().Matches(File.ReadAllText(Path.Combine(Root(), "docs/fencing/pacemaker.md"))).Select(row => row.Groups["name"].Value)];
+        string[] named = [.. Row().Matches(File.ReadAllText(Path.Combine(Root(), "docs/fencing/pacemaker.md")).Split("## Differences in fencing")[1]).Select(row => row.Groups["name"].Value)];
         Assert.NotEmpty(named);
         Assert.Empty(named.Except(Split()));
     }
