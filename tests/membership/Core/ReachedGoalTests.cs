@@ -29,6 +29,27 @@ public sealed class ReachedGoalTests
     }
 
     [Fact]
+    public void A_node_that_was_cut_off_and_then_unfenced_is_not_reported_as_fenced()
+    {
+        ulong operation = Prove(Evidence.FabricCut);
+        Assert.Equal(operation, _driver.Fence(3).Id);
+
+        Assert.True(_driver.Fence(3, kind: FenceKind.On).Accepted);
+
+        Assert.Contains("was then unfenced", _driver.Fence(3, kind: FenceKind.Reboot).Detail, StringComparison.Ordinal);
+        Assert.False(_driver.Fence(3).Accepted);
+    }
+
+    [Fact]
+    public void A_node_that_has_reset_itself_is_not_reported_as_left_off()
+    {
+        Prove(Evidence.SelfFenced);
+
+        Assert.Contains("has reset itself", _driver.Fence(3, kind: FenceKind.Off).Detail, StringComparison.Ordinal);
+        Assert.True(_driver.Fence(3, kind: FenceKind.Reboot).Accepted);
+    }
+
+    [Fact]
     public void Evidence_without_an_operation_gets_one_that_is_closed()
     {
         _driver.Configure(new NodeConfigure { Node = 3, Maintenance = true });
@@ -73,7 +94,29 @@ public sealed class ReachedGoalTests
         CommandOutcome outcome = _driver.Fence(3, kind: FenceKind.Reboot);
 
         FenceOperation operation = Assert.Single(_driver.State.Operations);
-        Assert.Equal((true, operation.Id.Value, FenceKind.Off), (outcome.Accepted, outcome.Id, operation.Kind));
+        Assert.Equal((true, operation.Id.Value, FenceKind.Reboot), (outcome.Accepted, outcome.Id, operation.Kind));
+        Assert.True(_driver.Join(3, nonce: 31, boot: "b2").Accepted);
+    }
+
+    [Fact]
+    public void A_reboot_does_not_undo_an_operators_request_to_leave_the_node_off()
+    {
+        _driver.Down(3);
+        _driver.Fence(3, kind: FenceKind.Off);
+
+        Assert.True(_driver.Fence(3, kind: FenceKind.Reboot).Accepted);
+
+        Assert.Equal(FenceKind.Off, Assert.Single(_driver.State.Operations).Kind);
+    }
+
+    private ulong Prove(Evidence evidence)
+    {
+        _driver.Apply(new Command { NodeDown = new() { Node = 3, Incarnation = _driver.Life(3), FenceKind = FenceKind.Off } });
+        ulong operation = Assert.Single(_driver.State.OpenOperations).Id.Value;
+        _driver.Start(operation, 1, executor: 1);
+        _driver.End(operation, 1, succeeded: true, evidence);
+        Assert.Equal((NodeLifeState.Fenced, evidence), (_driver.Node(3).State, _driver.Node(3).Evidence));
+        return operation;
     }
 
     private ulong Reboot()

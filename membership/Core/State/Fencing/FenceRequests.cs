@@ -92,7 +92,7 @@ internal sealed class FenceRequests(
         FenceOperation? operation = ledger.OpenOperation(node.Id, node.Incarnation);
         bool hasRules = context.FeatureLevel >= FeatureLevels.Rules;
 
-        // A reboot is asked for the fence in it. Where the cluster leaves failed nodes off, its own operation gives that.
+        // A reboot is asked for the fence in it. The cluster's own operation gives that, whatever its kind.
         bool isEnough = hasRules && operation is { Kind: FenceKind.Off, Requester: FenceOperation.ByCluster };
         if (operation is not null && operation.Kind != open.Kind && !isEnough)
         {
@@ -154,6 +154,10 @@ internal sealed class FenceRequests(
         {
             // The operator asks for the power-on too, so this operation must not leave the node off.
             RebootLoops.Clear(node);
+            if (isEnough && !operation.IsAskedFor)
+            {
+                operation.Kind = FenceKind.Reboot;
+            }
         }
 
         operation.IsAskedFor |= !hasRules || cause != FenceCause.Silence;

@@ -36,11 +36,20 @@ internal sealed class FinishedFences(StateContext context, FenceLedger ledger, G
             return $"{node.Name} counts as fenced, but a device has reported it off while it ran; stop it by hand";
         }
 
-        bool mayBeOn = node.Evidence != Evidence.FabricCut
-            && ledger.Of(node).Any(each => each.Attempts.Any(attempt => attempt.Action == AttemptAction.SwitchOn));
-        return open.Kind == FenceKind.Off && mayBeOn
-            ? $"{node.Name} is fenced, but was then ordered to power on; to leave it off, ask again when it has joined"
-            : null;
+        // The unfencing of a member has one of these results, so every other one has followed the fence.
+        bool wasUnfenced = ledger.Of(node).Any(each => each is { Kind: FenceKind.On, Result: not ("unfenced" or "superseded") });
+        bool wasRebooted = ledger.Of(node).Any(each =>
+            each.Kind == FenceKind.Reboot && each.Attempts.Any(attempt => attempt.Action == AttemptAction.SwitchOn));
+        const string Remedy = "to leave it off, ask again when it has joined";
+        return (node.Evidence, open.Kind) switch
+        {
+            (Evidence.FabricCut, _) when wasUnfenced =>
+                $"{node.Name} was cut off, but was then unfenced and may still run; ask again when it has joined",
+            (Evidence.FabricCut, _) or (_, not FenceKind.Off) => null,
+            (Evidence.SelfFenced, _) => $"{node.Name} is fenced, but has reset itself and may have booted; {Remedy}",
+            _ when wasUnfenced || wasRebooted => $"{node.Name} is fenced, but was then ordered to power on; {Remedy}",
+            _ => null,
+        };
     }
 
     /// <summary>An expired lease is all that is known of a failed arbiter, and stops no machine.</summary>
