@@ -39,16 +39,12 @@ internal sealed class CancelWatch(
     private void Forget() => (_quietSince, _awaitedSince) = ([], []);
 
     /// <summary>For how long after its end a failed attempt may still switch something.</summary>
-    private TimeSpan DoubtOf(FenceAttempt attempt) => attempt.Failure switch
-    {
-        // The order is out, and has already overrun its time.
-        var failure when failure == AttemptFailures.StillOn || AttemptFailures.IsInDoubt(failure) => planner.ActionOf(attempt),
-
-        // The error may have followed the order, which then has the rest of its time.
-        AttemptFailures.Unreachable or AttemptFailures.Device =>
-            planner.ActionOf(attempt) - TimeSpan.FromMilliseconds(attempt.TookMs),
-        _ => TimeSpan.Zero,
-    };
+    /// <remarks>The order may have gone out just before the error, so it gets its whole time.</remarks>
+    private TimeSpan DoubtOf(FenceAttempt attempt) =>
+        attempt.Failure is AttemptFailures.StillOn or AttemptFailures.Unreachable or AttemptFailures.Device
+        || AttemptFailures.IsInDoubt(attempt.Failure)
+            ? planner.ActionOf(attempt)
+            : TimeSpan.Zero;
 
     private void CloseSettled(MonotonicTime now)
     {

@@ -294,7 +294,8 @@ internal sealed partial class TwoNodeStandoff(
         bool isSilent = now > Over(other) && HasSay(other);
         bool isInQuestion = state.FindNode(other) is { State: NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced } node
             && (!node.IsSpared || _word is not null
-                || state.OpenOperation(other, node.Incarnation) is { IsAskedFor: true } or { Running.Action: AttemptAction.SwitchOff });
+                || state.OpenOperation(other, node.Incarnation)
+                    is { IsAskedFor: true, IsCancelled: false } or { Running.Action: AttemptAction.SwitchOff });
 
         // A node that has left is never fenced, but it may have failed before its vote was taken.
         isInQuestion |= _word is not null && state.FindNode(other) is { State: NodeLifeState.Left };

@@ -27,8 +27,8 @@ public sealed class CancelWatchTests
 
     [Theory]
     [InlineData("authentication", 0, 0)]
-    [InlineData("unreachable", 20, 0)]
-    [InlineData("unreachable", 5, 15)]
+    [InlineData("unreachable", 20, 20)]
+    [InlineData("device", 5, 20)]
     [InlineData("still-on", 20, 20)]
     [InlineData("timed-out", 20, 20)]
     public void It_closes_only_when_no_order_can_still_take_effect(string failure, int took, int doubt)

@@ -102,6 +102,16 @@ public sealed class FenceCancelTests
     }
 
     [Fact]
+    public void An_operation_that_has_ended_does_not_answer_for_a_newer_one()
+    {
+        Assert.True(_driver.Join(3, nonce: 31, boot: "b2").Accepted);
+        Assert.True(_driver.Cancel(_id).Accepted);
+        ulong newer = _driver.Fence(3).Id;
+
+        Assert.Contains($"operation {newer} is open", _driver.Cancel(_id).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_fence_of_a_failed_node_is_not_cancelled()
     {
         _driver.Down(2);

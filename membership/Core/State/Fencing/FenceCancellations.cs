@@ -33,6 +33,14 @@ internal sealed class FenceCancellations(
             return context.Refused(OutcomeCode.Malformed, $"cancelling operation {cancel.Operation} needs the requester's name");
         }
 
+        if (operation.Phase == FencePhase.Closed && nodes.Find(operation.Node) is { } node
+            && ledger.OpenOperation(node.Id, node.Incarnation) is { } newer)
+        {
+            return context.Refused(
+                OutcomeCode.WrongState,
+                $"operation {cancel.Operation} has ended, but operation {newer.Id.Value} is open for {node.Name}");
+        }
+
         if (operation is { IsCancelled: true } or { Result: "superseded", Evidence: Evidence.None })
         {
             return context.Accepted(operation.Id.Value);
