@@ -51,9 +51,7 @@ public sealed class HolderTable<THolder>
     public THolder? Find(MemberId member, HolderKey key) => EntryOf(member, key)?.Holder;
 
     /// <summary>Registers a holder, or ends its eviction. Returns null, or why it is refused.</summary>
-    /// <param name="holder">The holder.</param>
-    /// <param name="now">The time since any fixed moment.</param>
-    public string? Add(THolder holder, TimeSpan now)
+    public string? Add(THolder holder)
     {
         // Also keeps 0 and negative numbers, which name groups of processes, away from kill(2).
         int id = holder.Key.Process.Id;
@@ -78,7 +76,7 @@ public sealed class HolderTable<THolder>
         }
 
         int count = _members.GetValueOrDefault(holder.Member)?.Count ?? 0;
-        if (count % SweepEvery == 0 && Living(holder.Member, now).Length >= MaxPerMember)
+        if (count % SweepEvery == 0 && Living(holder.Member).Length >= MaxPerMember)
         {
             return $"member {holder.Member.Value} has {MaxPerMember} holders already; release those that hold nothing";
         }
@@ -150,10 +148,9 @@ public sealed class HolderTable<THolder>
 
     /// <summary>Drops a member's holders that have ended, and returns the process ids of the others in order.</summary>
     /// <param name="member">The member.</param>
-    /// <param name="now">As for <see cref="Add"/>.</param>
-    public int[] Living(MemberId member, TimeSpan now)
+    public int[] Living(MemberId member)
     {
-        foreach (Entry over in EntriesOf(member).Where(entry => IsOver(entry, now)))
+        foreach (Entry over in EntriesOf(member).Where(IsOver))
         {
             Remove(over.Holder);
         }
@@ -175,7 +172,7 @@ public sealed class HolderTable<THolder>
     }
 
     // The linger counts from when this daemon first saw the end, which is never before the end itself.
-    private bool IsOver(Entry entry, TimeSpan now)
+    private bool IsOver(Entry entry)
     {
         bool dropsGuards = _dropsGuards;
         if (Mutants.IsOn(_mutations, HolderMutations.GuardEndsWithProcess))
@@ -183,8 +180,13 @@ public sealed class HolderTable<THolder>
             dropsGuards = true;
         }
 
-        return SurvivorOf(entry.Holder) is null
-            && ((dropsGuards && entry.Holder.Key.IsGuard) || now - (entry.SeenEndedAt ??= now) >= entry.Holder.Linger);
+        if (SurvivorOf(entry.Holder) is not null)
+        {
+            return false;
+        }
+
+        TimeSpan now = _store.Now;
+        return (dropsGuards && entry.Holder.Key.IsGuard) || now - (entry.SeenEndedAt ??= now) >= entry.Holder.Linger;
     }
 
     private bool TryChange(MemberId member, HolderKey key, uint user, Action<Entry> change)

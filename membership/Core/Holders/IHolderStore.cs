@@ -1,9 +1,12 @@
 namespace Cluster.Membership;
 
-/// <summary>The machine of a <see cref="HolderTable{THolder}"/>: its processes, and files that outlive the daemon.</summary>
+/// <summary>The machine of a <see cref="HolderTable{THolder}"/>: its clock, processes and lasting files.</summary>
 /// <typeparam name="THolder">What the daemon knows of a holder.</typeparam>
 public interface IHolderStore<in THolder>
 {
+    /// <summary>The time since any fixed moment.</summary>
+    TimeSpan Now { get; }
+
     /// <summary>True only if it is proven that nothing of the process runs.</summary>
     bool HasEnded(ProcessKey process);
 

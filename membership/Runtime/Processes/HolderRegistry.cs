@@ -45,10 +45,10 @@ internal sealed partial class HolderRegistry : IHolderStore<Holder>, IAsyncDispo
     public delegate Task<bool> FenceRequest(MemberId member, string reason, CancellationToken cancellation);
 
     // Under the gate.
-    private TimeSpan Now => Time.GetElapsedTime(_startedAt ??= Time.GetTimestamp());
+    TimeSpan IHolderStore<Holder>.Now => Time.GetElapsedTime(_startedAt ??= Time.GetTimestamp());
 
     /// <returns>Why it is refused; null if it is recorded.</returns>
-    public string? Add(Holder holder) => Locked(() => _table.Add(holder, Now));
+    public string? Add(Holder holder) => Locked(() => _table.Add(holder));
 
     /// <summary>Records where to look whether a holder holds nothing. False if that would not show it now.</summary>
     public bool TryMarkIdle(MemberId member, ProcessIdentity process, IdleMark mark) =>
@@ -93,7 +93,7 @@ internal sealed partial class HolderRegistry : IHolderStore<Holder>, IAsyncDispo
         Locked(() => _table.TryEvict(member, KeyOf(process, origin), user));
 
     /// <summary>The process ids of a member's holders that have not ended, in order.</summary>
-    public int[] Living(MemberId member) => Locked(() => _table.Living(member, Now));
+    public int[] Living(MemberId member) => Locked(() => _table.Living(member));
 
     /// <summary>The member itself is gone: starts the timeout of each of its holders, and waits until none is left.</summary>
     /// <param name="member">The member.</param>

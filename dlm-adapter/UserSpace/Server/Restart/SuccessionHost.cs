@@ -111,7 +111,13 @@ internal sealed partial class SuccessionHost
     /// <summary>Tells the core which processes of unplaced sessions have ended.</summary>
     public void FindEndedProcesses()
     {
-        RecordedSession[] unplaced = Step(_ => _record?.Unplaced ?? []);
+        // Not a step: that could start a join for a session whose process has ended.
+        RecordedSession[] unplaced;
+        lock (_gate)
+        {
+            unplaced = _record?.Unplaced ?? [];
+        }
+
         HashSet<RecordedProcess> ended =
             [.. unplaced.Select(each => each.Process).Where(process => SpaceRecord.IdentityOf(process).HasEnded())];
         if (ended.Count > 0)

@@ -32,7 +32,9 @@ internal sealed class SimulatedHolders : IHolderStore<SimulatedHolder>
         Table.MemberEnded(member, Array.FindAll(Table.Of(member), holder => holder.IsIdle));
     }
 
-    public int[] Living(MemberId member) => Table.Living(member, TimeSpan.Zero);
+    public TimeSpan Now => TimeSpan.Zero;
+
+    public int[] Living(MemberId member) => Table.Living(member);
 
     /// <summary>Carries out a call of a lock server. Returns null, or why it is refused.</summary>
     public string? Handle(SuccessionEffect.Call call)
@@ -61,7 +63,7 @@ internal sealed class SimulatedHolders : IHolderStore<SimulatedHolder>
                 known.Mark = mark;
                 return null;
             default:
-                return Table.Add(named, TimeSpan.Zero);
+                return Table.Add(named);
         }
     }
 
