@@ -111,13 +111,13 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
         {
             // A daemon before 0.10.0 takes one service at a time. All are tried first, so that a mistake in one changes none.
             var tried = await PutAllAsync(api, services, request, DryRun, cancellation).ConfigureAwait(false);
-            RefuseShared([.. tried.Select(answer => answer.Change)]);
+            RefuseShared([.. tried.Select(answer => answer.Change)], request.Force == true);
             return isDry ? tried : await PutAllAsync(api, services, request, "", cancellation).ConfigureAwait(false);
         }
     }
 
     /// <summary>A dry run compares a service only with those that exist, and not with the others of its file.</summary>
-    private static void RefuseShared(ServiceChange[] changes)
+    private static void RefuseShared(ServiceChange[] changes, bool isForced)
     {
         string[] problems =
         [
@@ -128,7 +128,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
                 select $"Service '{change.Service.Name}': {fault.Problem}."),
             .. changes.SelectMany((change, at) =>
                 from other in changes[..at]
-                where change.Created || other.Created
+                where !isForced && (change.Created || other.Created)
                 from problem in Interference.Between(
                     change.Service.Name, change.Service.Definition.Spec, other.Service.Name, other.Service.Definition.Spec)
                 select $"Service '{change.Service.Name}': {problem}."),

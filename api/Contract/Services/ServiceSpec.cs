@@ -15,7 +15,10 @@ public sealed record ServiceSpec
     /// <summary>The nodes that are tried first, in this order.</summary>
     public IReadOnlyList<string>? Prefer { get; init; }
 
-    /// <summary>The services with which it shares no node. Answers have them in the definition's <c>apart</c>.</summary>
+    /// <summary>
+    /// The services with which it shares no node. Answers have them in the definition's <c>apart</c>. A PUT without this key
+    /// keeps them, and one with an empty list removes them.
+    /// </summary>
     public IReadOnlyList<string>? Apart { get; init; }
 
     /// <summary>Whether it moves to a more preferred node as soon as that can run it. Default: false.</summary>

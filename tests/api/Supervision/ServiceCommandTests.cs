@@ -339,6 +339,24 @@ public sealed class ServiceCommandTests : IDisposable
             service => Assert.True(service.Definition is { Apart: ["db"], Spec.Apart: null }));
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("\"apart\":[],", false)]
+    public async Task A_put_ends_apart_only_with_an_empty_list(string key, bool isKept)
+    {
+        _cluster = new() { FeatureLevel = 14 };
+        _cluster.Supervise("n1");
+        await ApplyKeysAsync("apart: db, resources: [{ unit: a }]");
+        await using ApiFixture api = await ApiFixture.StartAsync(_cluster);
+        string body = $$$"""{"who":"ada","service":{{{{key}}}"resources":[{"unit":"a"}]}}""";
+        using StringContent content = new(body, System.Text.Encoding.UTF8, "application/json");
+
+        using HttpResponseMessage response = await api.Client.PutAsync(new Uri("/v1/services/web", UriKind.Relative), content);
+
+        response.EnsureSuccessStatusCode();
+        Assert.Equal(isKept, Assert.Single((await _cluster.ReadServicesAsync(default)).Services).Definition.Apart is ["db"]);
+    }
+
     [Fact]
     public async Task A_move_waits_for_a_supervisor_that_is_about_to_report()
     {

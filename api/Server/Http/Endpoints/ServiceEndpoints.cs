@@ -132,6 +132,9 @@ internal static class ServiceEndpoints
         string what = $"Defining service {name}";
         ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
         RequireVersion(name, list, request);
+
+        // A released program does not know the key, and must not end the rule by leaving it out.
+        given = given with { Apart = given.Apart ?? list.Services.FirstOrDefault(each => each.Name == name)?.Definition.Apart };
         ServiceDraft draft = await ServiceDraft
             .MakeAsync(name, given, who, body.Force == true, list, writer.After, cancellation).ConfigureAwait(false);
         ServiceDocument after = draft.Command is { } command
