@@ -146,7 +146,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
         // While a reboot is asked for, a node can join only from a new boot, as after its watchdog has reset it.
         bool hasRebooted = operation is { Result: "superseded", Kind: FenceKind.Reboot }
             && (await api.GetAsync(path, ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false)).Item1.Incarnation > operation.Incarnation;
-        return IsFenced(operation) || hasRebooted ? ExitCode.Ok : ExitCode.Refused;
+        return IsFenced(operation) || hasRebooted || !result.GetValue(_wait) ? ExitCode.Ok : ExitCode.Refused;
     }
 
     private static bool IsFenced(FenceOperationDocument operation) =>

@@ -24,6 +24,6 @@ public sealed record FenceRequest
     /// </summary>
     public ulong? TolerateSince { get; init; }
 
-    /// <summary>Take a running node out of the cluster even if no fence device is ready for it. Default: false.</summary>
+    /// <summary>Set it to false to be refused if the node runs and no fence device is ready for it. Default: true.</summary>
     public bool? Force { get; init; }
 }

@@ -23,8 +23,12 @@ internal static class OlderCallers
         ? level > FeatureLevels.EarnedEvidence
         : level > FeatureLevels.Tolerance && IsOfLevel12(headers);
 
-    /// <summary>Whether the caller is a clusterctl that has no option to insist on a fence, and so always does.</summary>
-    public static bool InsistsOnFence(IHeaderDictionary headers) => IsNameless(headers) || IsOfLevel12(headers)
+    /// <summary>
+    /// Whether a caller that leaves out <c>force</c> insists on a fence. Programs that were written before that key rely on it. A
+    /// newer clusterctl can't send it as false, because a released daemon would refuse the key.
+    /// </summary>
+    public static bool InsistsOnFence(IHeaderDictionary headers) =>
+        !headers.UserAgent.ToString().StartsWith("clusterctl/", StringComparison.Ordinal) || IsOfLevel12(headers)
         || headers.UserAgent.ToString().StartsWith("clusterctl/0.9.", StringComparison.Ordinal);
 
     private static SettingsDocument Without(SettingsDocument document, string[] keys) => document with

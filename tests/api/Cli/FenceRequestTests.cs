@@ -24,17 +24,18 @@ public sealed class FenceRequestTests
     }
 
     [Theory]
-    [InlineData(null, HttpStatusCode.Accepted)]
-    [InlineData("clusterctl/0.8.0", HttpStatusCode.Accepted)]
-    [InlineData("clusterctl/0.9.0", HttpStatusCode.Accepted)]
-    [InlineData("curl/8.0", HttpStatusCode.Conflict)]
-    public async Task A_released_clusterctl_has_no_force_and_is_not_refused(string? caller, HttpStatusCode status)
+    [InlineData(null, "", HttpStatusCode.Accepted)]
+    [InlineData("clusterctl/0.8.0", "", HttpStatusCode.Accepted)]
+    [InlineData("clusterctl/0.9.0", "", HttpStatusCode.Accepted)]
+    [InlineData("curl/8.0", "", HttpStatusCode.Accepted)]
+    [InlineData("curl/8.0", ",\"force\":false", HttpStatusCode.Conflict)]
+    public async Task A_program_that_does_not_know_force_is_not_refused(string? caller, string force, HttpStatusCode status)
     {
         await using ApiFixture api = await WithoutDeviceAsync();
         api.Client.DefaultRequestHeaders.UserAgent.Clear();
         api.Client.DefaultRequestHeaders.UserAgent.TryParseAdd(caller);
 
-        using HttpResponseMessage response = await api.PostAsync("/v1/nodes/n2/fence", """{"reason":"a test"}""");
+        using HttpResponseMessage response = await api.PostAsync("/v1/nodes/n2/fence", $$"""{"reason":"a test"{{force}}}""");
 
         Assert.Equal(status, response.StatusCode);
     }

@@ -37,7 +37,8 @@ export function fence(state, node) {
     danger: true,
     send: async ({ kind, reason }) => {
       // The life that is on the screen: if the node has begun another one while this dialog was open, that one is left alone.
-      const { value } = await ask(`${node.url}/fence`, { method: 'POST', key, body: { kind, reason, incarnation: node.incarnation } });
+      const body = { kind, reason, incarnation: node.incarnation, force: false };
+      const { value } = await ask(`${node.url}/fence`, { method: 'POST', key, body });
       state.refresh();
       return { title: `Fencing ${node.name}`, draw: () => progress(value) };
     },
