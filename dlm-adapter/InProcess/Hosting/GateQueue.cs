@@ -91,6 +91,36 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
         }
     }
 
+    /// <summary>
+    /// Queues a slice again and again until it returns a result. The queue stays busy meanwhile, so it lets others in.
+    /// </summary>
+    public Task<T> RepeatAsync<T>(Func<T?> slice)
+        where T : class
+    {
+        TaskCompletionSource<T> result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(_calls, RunSlice);
+        return result.Task;
+
+        void RunSlice()
+        {
+            try
+            {
+                if (slice() is { } last)
+                {
+                    result.SetResult(last);
+                }
+                else
+                {
+                    Post(_calls, RunSlice);
+                }
+            }
+            catch (Exception e)
+            {
+                result.SetException(e);
+            }
+        }
+    }
+
     /// <summary>Waits without a thread for the end of a long step, if one is under way.</summary>
     public Task WhenFreeAsync()
     {

@@ -89,18 +89,23 @@ public sealed class BigHolderTests : IAsyncDisposable
         Assert.DoesNotContain(waiting, request => request.IsCompleted);
 
         LockSpaceHost host = first.Hosts.Single();
-        Task released = Eventually.Ends(Task.WhenAll([.. waiting, holder.DisposeAsync().AsTask()]), "the release");
-        HashSet<int> seen = [];
-        for (; !released.IsCompleted; Thread.Sleep(1))
+        TaskCompletionSource<int> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        host.GateQueue.Post(LookBetweenSlices);
+        await Eventually.Ends(Task.WhenAll([.. waiting, holder.DisposeAsync().AsTask()]), "the release");
+
+        Assert.InRange(await Eventually.Ends(seen.Task, "a look between two slices"), 1, Count - 1);
+
+        void LookBetweenSlices()
         {
-            lock (host.Gate)
+            if (host.LockCount < Count || host.IsEnded)
             {
-                seen.Add(host.LockCount);
+                seen.SetResult(host.LockCount);
+            }
+            else
+            {
+                host.GateQueue.Post(LookBetweenSlices);
             }
         }
-
-        await released;
-        Assert.Contains(seen, count => count is > 0 and < Count);
     }
 
     [Fact]

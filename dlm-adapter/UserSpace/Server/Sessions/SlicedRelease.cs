@@ -22,6 +22,8 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
 
     private bool HasPersistent => _next < _persistent.Length;
 
+    private bool HasMore => HasPersistent || !locks.IsEmpty;
+
     /// <summary>Ends when all have gone.</summary>
     /// <param name="close">Ends the session, in one step with the first slice. It is given the persistent locks.</param>
     /// <param name="isUrgent">Whether a timeout runs until the last release. Called under the gate.</param>
@@ -41,9 +43,9 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
                 ReleaseSlice();
             }
 
-            while (HasPersistent || !locks.IsEmpty)
+            while (HasMore)
             {
-                Task resumed = await space.Host.GateQueue.RunAsync(() => ReleaseSliceOrPause(isUrgent)).ConfigureAwait(false);
+                Task resumed = await space.Host.GateQueue.RepeatAsync(() => ReleaseSliceOrPause(isUrgent)).ConfigureAwait(false);
                 await resumed.ConfigureAwait(false);
             }
         }
@@ -53,8 +55,8 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
         }
     }
 
-    // Returns what the next slice waits for.
-    private Task ReleaseSliceOrPause(Func<bool> isUrgent)
+    // Returns what the next slice waits for; null if it follows at once.
+    private Task? ReleaseSliceOrPause(Func<bool> isUrgent)
     {
         LockSpaceHost host = space.Host;
         bool isHeldUp = host.Core.KeptOperations >= LockSpaceHost.SliceSize && !host.IsEnded && !HasPersistent && !isUrgent();
@@ -65,7 +67,7 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
         }
 
         ReleaseSlice();
-        return Task.CompletedTask;
+        return HasMore ? null : Task.CompletedTask;
     }
 
     private void ReleaseSlice()
