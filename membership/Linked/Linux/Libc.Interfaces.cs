@@ -9,6 +9,7 @@ internal static partial class Libc
     public const uint IFF_LOOPBACK = 8;
     public const uint IFF_RUNNING = 0x40;
     public const uint IFF_NOARP = 0x80;
+    public const uint IFF_LOWER_UP = 0x10000;
 
     [LibraryImport(Library, SetLastError = true)]
     public static partial int getifaddrs(out nint first);

@@ -1,6 +1,6 @@
 using System.Net;
-using System.Runtime.InteropServices;
 using Cluster.Consensus;
+using Cluster.Linux;
 using Cluster.Membership;
 
 namespace Cluster.Runtime.Links;
@@ -8,9 +8,8 @@ namespace Cluster.Runtime.Links;
 /// <summary>Tells one of two nodes that has no quorum whether its own cables are to blame.</summary>
 /// <param name="listening">Where this node listens for its peers.</param>
 /// <param name="own">Takes the task of a reading, which may wait for the kernel's lock on all links.</param>
-internal sealed partial class CarrierWatch(Func<IReadOnlyList<IPEndPoint>> listening, Action<Task> own)
+internal sealed class CarrierWatch(Func<IReadOnlyList<IPEndPoint>> listening, Action<Task> own)
 {
-    private const uint LowerLayerIsUp = 0x10000;
     private const ushort InterNetwork = 2;
     private const ushort InterNetworkV6 = 10;
 
@@ -26,28 +25,29 @@ internal sealed partial class CarrierWatch(Func<IReadOnlyList<IPEndPoint>> liste
     public static unsafe bool HasCarrier(IReadOnlyList<IPAddress> addresses)
     {
         if (addresses.Any(each => IPAddress.IsLoopback(each) || each.Equals(IPAddress.Any) || each.Equals(IPAddress.IPv6Any))
-            || getifaddrs(out InterfaceAddress* first) != 0)
+            || Libc.getifaddrs(out nint first) != 0)
         {
             return true;
         }
 
         byte[][] wanted = [.. addresses.Select(each => each.GetAddressBytes())];
         bool hasCarrier = wanted.Length == 0;
-        for (InterfaceAddress* entry = first; entry is not null; entry = entry->Next)
+        for (var entry = (Libc.InterfaceAddress*)first; entry is not null; entry = (Libc.InterfaceAddress*)entry->Next)
         {
-            ReadOnlySpan<byte> address = (entry->Address is null ? 0 : *(ushort*)entry->Address) switch
+            byte* socket = (byte*)entry->Address;
+            ReadOnlySpan<byte> address = (socket is null ? 0 : *(ushort*)socket) switch
             {
-                InterNetwork => new(entry->Address + 4, 4),
-                InterNetworkV6 => new(entry->Address + 8, 16),
+                InterNetwork => new(socket + 4, 4),
+                InterNetworkV6 => new(socket + 8, 16),
                 _ => default,
             };
             foreach (byte[] each in wanted)
             {
-                hasCarrier |= (entry->Flags & LowerLayerIsUp) != 0 && address.SequenceEqual(each);
+                hasCarrier |= (entry->Flags & Libc.IFF_LOWER_UP) != 0 && address.SequenceEqual(each);
             }
         }
 
-        freeifaddrs(first);
+        Libc.freeifaddrs(first);
         return hasCarrier;
     }
 
@@ -66,21 +66,5 @@ internal sealed partial class CarrierWatch(Func<IReadOnlyList<IPEndPoint>> liste
             _readAt = now;
             own(_reading = Task.Run(() => HasCarrier([.. listening().Select(each => each.Address)])));
         }
-    }
-
-    [LibraryImport("libc")]
-    private static unsafe partial int getifaddrs(out InterfaceAddress* first);
-
-    [LibraryImport("libc")]
-    private static unsafe partial void freeifaddrs(InterfaceAddress* first);
-
-    // The beginning of struct ifaddrs.
-    [StructLayout(LayoutKind.Sequential)]
-    private unsafe struct InterfaceAddress
-    {
-        public InterfaceAddress* Next;
-        public byte* Name;
-        public uint Flags;
-        public byte* Address;
     }
 }
