@@ -16,8 +16,8 @@ internal sealed record DaemonConfiguration
     /// <summary>The configuration file, as messages name it.</summary>
     public required string File { get; init; }
 
-    /// <summary>What the file held when it was read.</summary>
-    public string Text { get; init; } = "";
+    /// <summary>What the file held when it was read. It may hold secrets, so it is not printed with the record.</summary>
+    internal string Text { get; init; } = "";
 
     /// <summary>The folder of the configuration file: relative paths and <c>file:</c> secrets start there.</summary>
     public required string BaseDirectory { get; init; }
