@@ -62,6 +62,11 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         span?.SetTag("cluster.node", order.Target);
         long started = Stopwatch.GetTimestamp();
         TrustCheck? trust = action == FenceAction.Off && _runtime is { } runtime ? new TrustCheck(runtime, order) : null;
+        if (trust is not null && order.IsInTurn)
+        {
+            attempt = attempt with { MayOrder = () => trust.MayOrderAsync(TimeSpan.Zero, cancellation) };
+        }
+
         (FenceResult result, IReadOnlyList<DeviceUse> uses) = await engine.ExecuteAsync(attempt, trust, cancellation).ConfigureAwait(false);
         TimeSpan took = Stopwatch.GetElapsedTime(started);
         meters.Attempted(action, result, took);

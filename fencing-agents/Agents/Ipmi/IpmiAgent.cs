@@ -21,8 +21,8 @@ internal sealed class IpmiAgent(IpmiOptions options, ISecretSource secrets) : IF
             deadline,
             async bmc => await WrongMachineAsync(bmc, request).ConfigureAwait(false) ?? request.Action switch
             {
-                FenceAction.Off => await SwitchAsync(bmc, PowerState.Off, deadline, cancellation).ConfigureAwait(false),
-                FenceAction.On => await SwitchAsync(bmc, PowerState.On, deadline, cancellation).ConfigureAwait(false),
+                FenceAction.Off => await SwitchAsync(bmc, request, PowerState.Off, deadline, cancellation).ConfigureAwait(false),
+                FenceAction.On => await SwitchAsync(bmc, request, PowerState.On, deadline, cancellation).ConfigureAwait(false),
                 FenceAction.Monitor => await MonitorAsync(bmc).ConfigureAwait(false),
                 _ => await ReadAsync(bmc).ConfigureAwait(false),
             },
@@ -106,9 +106,9 @@ internal sealed class IpmiAgent(IpmiOptions options, ISecretSource secrets) : IF
     }
 
     private static async Task<FenceResult> SwitchAsync(
-        IpmiConnection bmc, PowerState wanted, Deadline deadline, CancellationToken cancellation)
+        IpmiConnection bmc, FenceRequest request, PowerState wanted, Deadline deadline, CancellationToken cancellation)
     {
-        var outcome = await PowerOrder.RunAsync(bmc, wanted, deadline, cancellation).ConfigureAwait(false);
+        var outcome = await PowerOrder.RunAsync(bmc, request, wanted, deadline, cancellation).ConfigureAwait(false);
         var power = outcome.Power;
         var word = wanted.ToString().ToLowerInvariant();
         if (power == wanted)

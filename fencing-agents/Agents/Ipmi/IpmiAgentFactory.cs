@@ -23,6 +23,7 @@ public sealed class IpmiAgentFactory : IFenceAgentFactory
                 [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
                 Parameters)
             {
+                AsksBeforeOrder = true,
                 AlreadyOff = ResumeGuard.Declared(device) ?? AlreadyOff.Trust,
                 SwitchedByTarget = device?.Targets.Distinct(StringComparer.Ordinal)
                     .ToDictionary(target => target, IReadOnlyList<string> (_) => [BmcOf(device)], StringComparer.Ordinal),

@@ -31,7 +31,7 @@ internal static class PowerOrder
     /// The BMC failed in a way that the deadline left no time to mend; the message then tells what is known of the order.
     /// </exception>
     public static async Task<Outcome> RunAsync(
-        IpmiConnection bmc, PowerState wanted, Deadline deadline, CancellationToken cancellation)
+        IpmiConnection bmc, FenceRequest request, PowerState wanted, Deadline deadline, CancellationToken cancellation)
     {
         var (accepted, refused) = (0, 0);
         Deadline rest = default;
@@ -77,7 +77,13 @@ internal static class PowerOrder
 
         async Task OrderAsync()
         {
-            if (await bmc.OrderAsync(wanted).ConfigureAwait(false))
+            if (!await LateOrder.IsAllowedAsync(request, wanted).ConfigureAwait(false))
+            {
+                // An earlier order may still take effect.
+                rest = accepted + refused > 0 ? new Deadline(deadline.Remaining)
+                    : throw new IpmiException(FenceFailure.Unreachable, Recovery.None, $"{bmc.Name}: {LateOrder.Detail}");
+            }
+            else if (await bmc.OrderAsync(wanted).ConfigureAwait(false))
             {
                 accepted++;
             }

@@ -32,7 +32,7 @@ internal sealed class PowerOrder(
 
     /// <summary>Ends when the wanted state was read back, or just before the deadline.</summary>
     /// <exception cref="RedfishException">The service failed in a way that can't be mended; the message then tells what is known of the order.</exception>
-    public async Task<Outcome> RunAsync(ComputerSystem system, PowerState wanted)
+    public async Task<Outcome> RunAsync(ComputerSystem system, FenceRequest request, PowerState wanted)
     {
         var aim = wanted == PowerState.Off ? SystemPower.Off : SystemPower.On;
         var power = system.Power;
@@ -42,6 +42,11 @@ internal sealed class PowerOrder(
         }
 
         var (target, value) = await ActionAsync(system, wanted).ConfigureAwait(false);
+        if (!await LateOrder.IsAllowedAsync(request, wanted).ConfigureAwait(false))
+        {
+            throw new RedfishException(FenceFailure.Unreachable, Recovery.None, $"{options.Bmc}: {LateOrder.Detail}");
+        }
+
         var rest = await OrderAsync(target, value).ConfigureAwait(false);
         var look = new LastLook(deadline.Remaining);
         try
@@ -74,7 +79,7 @@ internal sealed class PowerOrder(
                 }
 
                 var again = (_refused is { Recovery: Recovery.Repeat } && rest.Remaining == TimeSpan.Zero) || (_accepted == 1 && deadline.HalfGone) || _task is { Failed: true };
-                if (again)
+                if (again && await LateOrder.IsAllowedAsync(request, wanted).ConfigureAwait(false))
                 {
                     rest = await OrderAsync(target, value).ConfigureAwait(false);
                 }

@@ -105,7 +105,7 @@ internal sealed class RedfishAgent(RedfishOptions options, ISecretSource secrets
         List<FenceResult> results = [];
         foreach (var system in systems)
         {
-            var result = wanted is { } aim ? await SwitchAsync(bmc, system, aim, cancellation).ConfigureAwait(false) : Read(bmc, system);
+            var result = wanted is { } aim ? await SwitchAsync(bmc, system, request, aim, cancellation).ConfigureAwait(false) : Read(bmc, system);
             if (!result.Succeeded)
             {
                 return result;
@@ -142,10 +142,10 @@ internal sealed class RedfishAgent(RedfishOptions options, ISecretSource secrets
     private FenceResult Read(RedfishBmc bmc, ComputerSystem system) =>
         FenceResult.Done(ComputerSystem.Seen(system.Power), $"{Where(bmc, system)} reports power state {system.Power}.");
 
-    private async Task<FenceResult> SwitchAsync(RedfishBmc bmc, ComputerSystem system, PowerState wanted, CancellationToken cancellation)
+    private async Task<FenceResult> SwitchAsync(RedfishBmc bmc, ComputerSystem system, FenceRequest request, PowerState wanted, CancellationToken cancellation)
     {
         var order = new PowerOrder(options, bmc.Connection, bmc.Shield, bmc.Finder, bmc.Deadline, cancellation);
-        var (power, orders, remark) = await order.RunAsync(system, wanted).ConfigureAwait(false);
+        var (power, orders, remark) = await order.RunAsync(system, request, wanted).ConfigureAwait(false);
         var seen = ComputerSystem.Seen(power);
         var word = wanted == PowerState.Off ? "off" : "on";
         if (power == (wanted == PowerState.Off ? SystemPower.Off : SystemPower.On))

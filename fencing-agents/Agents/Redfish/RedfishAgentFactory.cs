@@ -37,6 +37,7 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory, IServiceAddressing
             Parameters)
         {
             CanList = true,
+            AsksBeforeOrder = true,
             AlreadyOff = ResumeGuard.Declared(device) ?? AlreadyOff.Trust,
             SwitchedByTarget = device is null ? null : RedfishOptions.TargetsOf(device).SwitchedByTarget(ServiceOf(device)),
         });

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using Cluster.Membership;
 using Cluster.Runtime;
 
@@ -10,7 +12,13 @@ namespace Cluster.Fencing.Driver;
 internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
 {
     private readonly List<DeviceUse> _uses = [];
-    private volatile bool _hasReachedDevice;
+
+    // For each device whose agent does not ask before its order: how long that agent will take to send it.
+    private readonly ConcurrentBag<TimeSpan> _leads = [];
+
+    /// <summary>Whether an order that goes out within <paramref name="lead"/> takes effect within this node's turn.</summary>
+    public Task<bool> MayOrderAsync(TimeSpan lead, CancellationToken cancellation) =>
+        runtime.ReadAsync((node, now) => node.OrderReachedDevices(order, now, lead), cancellation);
 
     /// <returns>Why the attempt must not begin; null if it may.</returns>
     public async Task<FenceLevelResult?> RunAsync(
@@ -30,12 +38,8 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
             .ToDictionary(pair => pair.First, pair => pair.Second.Refusal!, StringComparer.Ordinal);
         if (refusals.Count == 0)
         {
-            bool isLate = _hasReachedDevice
-                && !await runtime.ReadAsync((node, now) => node.OrderReachedDevices(order, now), cancellation)
-                    .ConfigureAwait(false);
-            const string Late =
-                "It answered too late to act within this node's turn, so it got no order. Raise its --off-timeout.";
-            return isLate ? new FenceLevelResult(FenceResult.Failed(FenceFailure.Unreachable, Late), refusals) : null;
+            bool isLate = !_leads.IsEmpty && !await MayOrderAsync(_leads.Max(), cancellation).ConfigureAwait(false);
+            return isLate ? new FenceLevelResult(FenceResult.Failed(FenceFailure.Unreachable, LateOrder.Detail), refusals) : null;
         }
 
         string detail = string.Join(' ', refusals.Select(pair => $"{pair.Key}: {pair.Value.Detail}"));
@@ -126,6 +130,12 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         }
 
         var use = new DeviceUse(key) { OffMustFinish = about.OffMustFinish };
+        if (order.IsInTurn && about.Kind == FenceAgentKind.SelfFencing)
+        {
+            // A poison pill is written at once, and resets its target whatever is heard of that afterwards.
+            _leads.Add(TimeSpan.Zero);
+        }
+
         if (!DeviceSource.ReadsState(about))
         {
             // Should it claim to have read a state all the same, the core will find that unearned.
@@ -138,15 +148,20 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         }
 
         // Agents retry until their deadline. A device that got its order only then would act in the peer's turn (L9).
-        if (order.IsInTurn && about.Kind == FenceAgentKind.Power)
+        if (order.IsInTurn && about is { Kind: FenceAgentKind.Power, AsksBeforeOrder: false })
         {
+            long began = Stopwatch.GetTimestamp();
             FenceResult answer = await ReadAsync(attempt.Deadline / 2).ConfigureAwait(false);
             if (answer.Failure is FenceFailure.Unreachable or FenceFailure.TimedOut)
             {
                 return (use, FenceResult.Failed(FenceFailure.Unreachable, $"{answer.Detail} It got no order to switch off."));
             }
 
-            _hasReachedDevice |= answer.Succeeded;
+            // The agent logs in and reads the state again before its order.
+            if (answer.Succeeded)
+            {
+                _leads.Add(Stopwatch.GetElapsedTime(began));
+            }
         }
 
         (Distrust? distrust, ReadingStart? start, bool isRetiring) = await runtime.ReadAsync(

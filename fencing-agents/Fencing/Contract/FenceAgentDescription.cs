@@ -51,4 +51,7 @@ public sealed record FenceAgentDescription(
 
     /// <summary>Whether a device may set parameters that are not listed.</summary>
     public bool AcceptsOtherParameters { get; init; }
+
+    /// <summary>Whether it obeys <see cref="FenceRequest.MayOrder"/>.</summary>
+    internal bool AsksBeforeOrder { get; init; }
 }

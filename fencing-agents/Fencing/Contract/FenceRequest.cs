@@ -21,6 +21,12 @@ public sealed record FenceRequest(string Target, FenceAction Action, TimeSpan De
     /// <summary>Whether the target is known to have stopped, so that an agent's delay against a fence race is useless.</summary>
     internal bool SkipsDelay { get; init; }
 
+    /// <summary>
+    /// An agent that <see cref="FenceAgentDescription.AsksBeforeOrder"/> calls this just before each order to switch off, and
+    /// leaves the order out unless the answer is true. Null: every order may go out.
+    /// </summary>
+    internal Func<Task<bool>>? MayOrder { get; init; }
+
     /// <summary>The committed fence operation that the action belongs to; 0 if there is none.</summary>
     internal ulong Operation { get; init; }
 }

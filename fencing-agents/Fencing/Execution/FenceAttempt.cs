@@ -26,6 +26,9 @@ public sealed record FenceAttempt(string Target, int Level, FenceAction Action, 
     /// <inheritdoc cref="FenceRequest.SkipsDelay"/>
     internal bool SkipsDelay { get; init; }
 
+    /// <inheritdoc cref="FenceRequest.MayOrder"/>
+    internal Func<Task<bool>>? MayOrder { get; init; }
+
     /// <inheritdoc cref="FenceRequest.Operation"/>
     internal ulong Operation { get; init; }
 

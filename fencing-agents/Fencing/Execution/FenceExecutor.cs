@@ -179,6 +179,7 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
             SelfFencing = attempt.SelfFencing,
             Operation = attempt.Operation,
             SkipsDelay = attempt.SkipsDelay,
+            MayOrder = attempt.MayOrder,
             Machine = attempt.Machines.GetValueOrDefault(device.Device.Name, KnownMachine.None),
         };
         return await DeviceRun.ExecuteAsync(device, request, cancellation).ConfigureAwait(false);

@@ -15,8 +15,9 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>Reports that the devices of an order <see cref="FenceOrder.IsInTurn"/> have answered.</summary>
-    /// <returns>Whether they may get the order now. Later they could act in the peer's turn.</returns>
-    public bool OrderReachedDevices(FenceOrder order, MonotonicTime now) => _standoff.ReachedDevices(order.Attempt, now);
+    /// <returns>Whether they may get the order within <paramref name="lead"/>. Else they could act in the peer's turn.</returns>
+    public bool OrderReachedDevices(FenceOrder order, MonotonicTime now, TimeSpan lead = default) =>
+        _standoff.ReachedDevices(order.Attempt, lead, now);
 
     /// <summary>Reports what each device of a level answered to a <see cref="PowerQuestion"/>; empty if that failed.</summary>
     public void PowerAnswered(ulong id, IReadOnlyList<DeviceAnswer> answers, MonotonicTime now)

@@ -33,7 +33,7 @@ internal sealed partial class TwoNodeStandoff
 
         // It gives way only if it will last until its later turn, because nothing else would fence a peer that hangs.
         MonotonicTime lastStart = since + s_maxLeaveWait - s_fenceTime;
-        turns.IsStopping = turns.With(peer.Id).NextStart(silence.Since, TimeSpan.Zero, skipsFirst: true) < lastStart;
+        turns.IsStopping = turns.With(peer.Id).NextStart(silence.Since, TimeSpan.Zero, unused: 1) < lastStart;
         if (turns.AreKept && Opponent(now) is not null && LevelsOf(peer.Id).Count > 0
             && ActsAt(peer, now) is var at && at < lastStart)
         {

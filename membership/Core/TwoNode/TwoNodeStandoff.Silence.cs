@@ -25,12 +25,19 @@ internal sealed partial class TwoNodeStandoff
     /// </summary>
     public bool IsPastRecall => _phase == Phase.Ordered && _isAtDevice;
 
-    /// <summary>The devices of an attempt have answered, and are about to get the order.</summary>
-    /// <returns>False if they must not, because the attempt was called back or half its time has passed.</returns>
-    public bool ReachedDevices(uint attempt, MonotonicTime now)
+    /// <summary>A device gets the order within <paramref name="lead"/>, and then has half the deadline to act.</summary>
+    /// <returns>False if it must not get it, because the attempt was called back or this node's turn would be over.</returns>
+    public bool ReachedDevices(uint attempt, TimeSpan lead, MonotonicTime now)
     {
-        bool isInTime = _phase == Phase.Ordered && attempt == (uint)_intent.Attempt && now <= _orderedAt + (_deadline / 2);
-        _isAtDevice |= isInTime;
+        TimeSpan length = lead + (_deadline / 2);
+        bool isInTime = _phase == Phase.Ordered && attempt == (uint)_intent.Attempt
+            && (now + length <= _orderedAt + _deadline || turns.With(_peer).NextStart(now, length) == now);
+        if (isInTime)
+        {
+            (_isAtDevice, _mayActUntil) = (true, MonotonicTime.Max(_mayActUntil, now + length));
+            turns.Extend(_peer, now + length);
+        }
+
         if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.RecallAcceptedOrder))
         {
             _isAtDevice = false;
@@ -120,6 +127,7 @@ internal sealed partial class TwoNodeStandoff
     private void CallBack(MonotonicTime now, List<(OperationId Operation, uint Attempt)> cancels)
     {
         cancels.Add((default, (uint)_intent.Attempt));
+        _attempts[^1] = _attempts[^1] with { Outcome = Unreported(now) with { Detail = "the peer has answered again" } };
         Withdraw(now);
         _callBacks++;
     }

@@ -20,7 +20,8 @@ internal sealed partial class TwoNodeStandoff
         }
 
         bool isSpared = peer.IsSpared || MayBeBehind || GivesWay(peer) || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
-        MonotonicTime at = _firstOrderAt > silence.Since ? _firstOrderAt : InTurn(peer, Patience(peer), now);
+        MonotonicTime at =
+            _firstOrderAt > silence.Since ? _firstOrderAt : InTurn(peer, BeforeTurnEnds(peer, Patience(peer)), now);
         bool acts = !isSpared && MayAct(peer.Id, ownLife) && at != MonotonicTime.DistantFuture;
         return new SilentPeer(peer.Id, now - silence.Since, acts ? at - silence.Since : null);
     }
@@ -56,7 +57,33 @@ internal sealed partial class TwoNodeStandoff
 
     /// <summary>When the next attempt begins, unless the peer is heard or a limit holds it back.</summary>
     private MonotonicTime ActsAt(NodeRecord peer, MonotonicTime now) =>
-        InTurn(peer, MonotonicTime.Max(Patience(peer) + Delay(peer), _notBefore), now);
+        InTurn(peer, MonotonicTime.Max(BeforeTurnEnds(peer, Patience(peer) + Delay(peer)), _notBefore), now);
+
+    /// <summary>
+    /// A contact that was too brief to renew the turns restarts the tolerance only as far as the order still fits into its turn.
+    /// Otherwise the next turn would let the peer switch this node off, and a hung peer would be fenced minutes later.
+    /// </summary>
+    private MonotonicTime BeforeTurnEnds(NodeRecord peer, MonotonicTime wanted)
+    {
+        MonotonicTime agreedAt = turns.With(peer.Id).AgreedAt;
+        if (!turns.AreKept || inquiry.PeerSign is not null || NextLevel(peer.Id) is not { } level
+            || agreedAt == MonotonicTime.DistantPast || silence.Since < agreedAt + settings.Timing.LeaseBound)
+        {
+            return wanted;
+        }
+
+        // The step is also the time that is left for writing the intent.
+        TimeSpan step = TimeSpan.FromMilliseconds(500);
+        TimeSpan length = targetLevels.DeadlineOf(level, AttemptAction.SwitchOff, peer.Id) + step;
+        MonotonicTime earliest = MonotonicTime.Max(Over(peer.Id), agreedAt + (wanted - silence.Since));
+        MonotonicTime start = turns.NextStart(peer, earliest, length);
+        while (start < wanted && turns.NextStart(peer, start + step, length) == start + step)
+        {
+            start += step;
+        }
+
+        return start < wanted ? start : wanted;
+    }
 
     /// <summary>A peer that has stopped gives no order, and never fences from boot, so then there is no race to decide.</summary>
     private MonotonicTime InTurn(NodeRecord peer, MonotonicTime wanted, MonotonicTime now) =>

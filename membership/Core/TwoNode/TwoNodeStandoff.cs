@@ -371,6 +371,8 @@ internal sealed partial class TwoNodeStandoff(
             _ when peer.IsRestarting && now < Patience(peer) => "its daemon is restarting",
             _ when now < Patience(peer) && settings.Timing.Tolerance > TimeSpan.Zero =>
                 $"it is fenced after {(at - silence.Since).TotalSeconds:0} s of silence, or once it is reported off",
+            _ when now < at && !turns.HasCarrier =>
+                $"this node has no carrier, so it gives way; its turn begins in {(at - now).TotalSeconds:0} s",
             _ when now < at => $"the other node is favoured and may fence first; this node's turn begins in {(at - now).TotalSeconds:0} s",
             _ => "fencing is about to start",
         };

@@ -36,6 +36,9 @@ internal sealed class IpmiDevice : IAsyncDisposable
     public Task<FenceResult> RunAsync(FenceAction action, TimeSpan? deadline = null, string target = "n1", CancellationToken cancellation = default) =>
         _agent.ExecuteAsync(new FenceRequest(target, action, deadline ?? Plenty), cancellation);
 
+    public Task<FenceResult> OffIfAsync(Func<Task<bool>> mayOrder) =>
+        _agent.ExecuteAsync(new FenceRequest("n1", FenceAction.Off, Plenty) { MayOrder = mayOrder }, default);
+
     /// <summary>Switches the target off, with what is known of its machine.</summary>
     public Task<FenceResult> OffAsync(KnownMachine machine, TimeSpan? deadline = null) => _agent.ExecuteAsync(
         new FenceRequest("n1", FenceAction.Off, deadline ?? Plenty) { Machine = machine }, TestContext.Current.CancellationToken);

@@ -25,6 +25,20 @@ public sealed class OtherMachineTests
         await RefusesAsync(bmc, new KnownMachine([], "", [s_n2]), "belongs to n2");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Even_the_right_machine_gets_its_order_only_in_this_nodes_turn(bool isInTurn)
+    {
+        await using var bmc = Start(Mine);
+        await using var device = new IpmiDevice(bmc.Port);
+
+        var result = await device.OffIfAsync(() => Task.FromResult(isInTurn));
+
+        Assert.Equal((isInTurn, !isInTurn), (result.Succeeded, _power.IsOn()));
+        Assert.Equal(!isInTurn, result.Detail.Contains("it got no order", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task The_right_machine_is_switched_off_without_a_packet_more()
     {

@@ -39,6 +39,9 @@ internal sealed class RedfishDevice : IAsyncDisposable
         FenceAction action, TimeSpan? deadline = null, string[]? plugs = null, CancellationToken cancellation = default) =>
         _agent.ExecuteAsync(new FenceRequest("n1", action, deadline ?? s_plenty) { Plugs = plugs ?? [] }, cancellation);
 
+    public Task<FenceResult> OffIfAsync(Func<Task<bool>> mayOrder) =>
+        _agent.ExecuteAsync(new FenceRequest("n1", FenceAction.Off, s_plenty) { MayOrder = mayOrder }, default);
+
     /// <summary>Switches the target off, with what is known of its machine.</summary>
     public Task<FenceResult> OffAsync(KnownMachine machine, params string[] plugs) =>
         _agent.ExecuteAsync(new FenceRequest("n1", FenceAction.Off, s_plenty) { Machine = machine, Plugs = plugs }, CancellationToken.None);

@@ -34,6 +34,19 @@ public sealed class SwitchingTests : RedfishTest
         Assert.Empty(Service.Orders);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_order_goes_out_only_if_the_turn_allows_it_after_the_login(bool isInTurn)
+    {
+        await StartAsync();
+
+        var result = await Device().OffIfAsync(() => Task.FromResult(isInTurn && Service.SessionsOpened == 1));
+
+        Assert.Equal((isInTurn, isInTurn ? 1 : 0), (result.Succeeded, Service.Orders.Count()));
+        Assert.Equal(!isInTurn, result.Detail.Contains("it got no order", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task What_is_off_already_is_observed_off_without_an_order()
     {

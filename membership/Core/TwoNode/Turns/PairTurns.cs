@@ -62,13 +62,24 @@ internal sealed class PairTurns(
         }
 
         // To leave a turn unused is always safe, and the peer need not know of it.
-        bool givesWay = state.FindNode(options.Self) is { } own && FirstTurn.IsWorking(peer, state)
-            && (GivesWay(own, peer) || (!HasCarrier && FirstTurn.Chosen(own, peer, state) is null));
-        return With(peer.Id).NextStart(notBefore, length, givesWay);
+        NodeRecord? own = FirstTurn.IsWorking(peer, state) ? state.FindNode(options.Self) : null;
+        int unused = own switch
+        {
+            null => 0,
+
+            // Each has one of the first two turns. So if a switch has taken both carriers, the first node is still first.
+            _ when !HasCarrier && FirstTurn.Chosen(own, peer, state) is null => 2,
+            _ => GivesWay(own, peer) ? 1 : 0,
+        };
+        return With(peer.Id).NextStart(notBefore, length, unused);
     }
 
     /// <summary>A device may act on an order until then, whatever its agent reports or is told meanwhile.</summary>
     public void Ordered(NodeId peer, MonotonicTime until) => Of(peer).Orders = (BusyUntil(peer), until);
+
+    /// <summary>The newest order goes out only now, so its device may act until then.</summary>
+    public void Extend(NodeId peer, MonotonicTime until) =>
+        Of(peer).Orders = (Of(peer).Orders.Earlier, MonotonicTime.Max(Of(peer).Orders.Newest, until));
 
     /// <summary>The newest order has switched the peer off, so nothing more comes of it.</summary>
     public void Succeeded(NodeId peer) => Of(peer).Orders = (Of(peer).Orders.Earlier, MonotonicTime.DistantPast);
@@ -157,14 +168,17 @@ internal sealed class PairTurns(
             return;
         }
 
+        bool followsSilence = now > neighbour.Agreement.AgreedAt + settings.Timing.Lease;
+        bool isRepetition = neighbour.HasAskedAtOnce;
         if (!neighbour.Agreement.Consider(offer, BusyUntil(peer.Id), now))
         {
             return;
         }
 
-        // Until the peer knows of a change, it has only the turns that are its own in both schedules.
+        // Until the peer knows of a change, or of the end of a silence, it has only the time that is its own in both schedules.
         neighbour.AskAt = now + (settings.Timing.Lease / 4);
-        if (neighbour.Offered != (offer.Id.Nonce, offer.Schedule))
+        neighbour.HasAskedAtOnce = followsSilence && !isRepetition;
+        if (neighbour.HasAskedAtOnce || neighbour.Offered != (offer.Id.Nonce, offer.Schedule))
         {
             neighbour.Offered = (offer.Id.Nonce, offer.Schedule);
             Ask(peer, now, messages);
@@ -247,6 +261,9 @@ internal sealed class PairTurns(
         public TurnAgreement Agreement { get; } = agreement;
 
         public MonotonicTime AskAt { get; set; } = MonotonicTime.DistantPast;
+
+        /// <summary>Whether the last offer has ended a silence. Declined offers must not follow without a pause.</summary>
+        public bool HasAskedAtOnce { get; set; }
 
         /// <summary>Which of its daemons was asked last.</summary>
         public (Incarnation, uint Resumptions) Daemon { get; set; }

@@ -32,6 +32,9 @@ internal sealed class TurnAgreement(NodeId self, NodeId peer, ulong nonce, Toler
         set => (_bindings, _isAgreed) = ([.. value], value.Count > 0);
     }
 
+    /// <summary>The last contact of which both nodes know; the distant past if there is none.</summary>
+    public MonotonicTime AgreedAt => _bindings.Length > 0 ? _bindings.Min(each => each.Earliest) : MonotonicTime.DistantPast;
+
     private bool IsLower => self < peer;
 
     public TurnRequest Request(TurnWish wish, MonotonicTime now)
@@ -103,8 +106,8 @@ internal sealed class TurnAgreement(NodeId self, NodeId peer, ulong nonce, Toler
     }
 
     /// <summary>The earliest start of an order that lies within a turn of this node in each schedule that it keeps.</summary>
-    /// <returns>The distant future if there is none.</returns>
-    public MonotonicTime NextStart(MonotonicTime notBefore, TimeSpan length, bool skipsFirst = false)
+    /// <returns>The distant future if there is none. The first <paramref name="unused"/> turns do not count.</returns>
+    public MonotonicTime NextStart(MonotonicTime notBefore, TimeSpan length, int unused = 0)
     {
         // Each round passes a turn of some schedule, and those are finite.
         for (MonotonicTime start = notBefore; _isAgreed && start != MonotonicTime.DistantFuture;)
@@ -112,7 +115,7 @@ internal sealed class TurnAgreement(NodeId self, NodeId peer, ulong nonce, Toler
             MonotonicTime latest = start;
             foreach (TurnBinding binding in _bindings)
             {
-                latest = MonotonicTime.Max(latest, binding.NextStart(IsLower, start, length, skipsFirst));
+                latest = MonotonicTime.Max(latest, binding.NextStart(IsLower, start, length, unused));
             }
 
             if (latest == start)

@@ -9,9 +9,9 @@ namespace Cluster.Membership;
 public readonly record struct TurnBinding(TurnSchedule Schedule, MonotonicTime Earliest, MonotonicTime Latest)
 {
     /// <summary>The earliest start of an order that ends within a turn of the node; the distant future for none.</summary>
-    internal MonotonicTime NextStart(bool isLower, MonotonicTime notBefore, TimeSpan length, bool skipsFirst = false)
+    internal MonotonicTime NextStart(bool isLower, MonotonicTime notBefore, TimeSpan length, int unused = 0)
     {
-        foreach ((bool isOfLower, TimeSpan from, TimeSpan to) in Schedule.Turns().Skip(skipsFirst ? 1 : 0))
+        foreach ((bool isOfLower, TimeSpan from, TimeSpan to) in Schedule.Turns().Skip(unused))
         {
             MonotonicTime start = MonotonicTime.Max(notBefore, Latest + from);
             if (isOfLower == isLower && start + length <= Earliest + to)

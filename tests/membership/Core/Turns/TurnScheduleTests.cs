@@ -169,13 +169,43 @@ public sealed class TurnScheduleTests
         Assert.Single(rig.Orders, each => each.Order.Action == AttemptAction.SwitchOff);
     }
 
-    [Fact]
-    public void A_device_that_answers_after_half_the_deadline_gets_no_order()
+    [Theory]
+    [InlineData(18, 0, true)]
+    [InlineData(19.5, 0, false)]
+    [InlineData(13, 7, false)]
+    public void An_order_goes_out_only_while_half_the_deadline_is_left_of_the_turn(double at, double lead, bool goesOut)
     {
         FencingRig rig = Pair();
-        rig.Disturb(rig[2], 16.5);
+        rig.Disturb(rig[2], at);
 
-        Assert.False(rig[1].Node.OrderReachedDevices(rig.Orders[0].Order, rig.Cluster.Now));
+        Assert.Equal(goesOut, rig[1].Node.OrderReachedDevices(rig.Orders[0].Order, rig.Cluster.Now, TimeSpan.FromSeconds(lead)));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_contact_of_any_length_between_two_cuts_leaves_the_first_node_its_turn(int first)
+    {
+        for (double contact = 0.01; contact < 0.4; contact *= 1.5)
+        {
+            FencingRig rig = Pair(favoured: (uint)first);
+            rig.Disturb(rig[2], 4.5, cuts: true);
+            rig.Run(contact);
+            rig.Disturb(rig[2], 8, cuts: true);
+
+            Assert.True(rig.Orders is [var only] && only.By == rig[first], $"after a contact of {contact} s");
+        }
+    }
+
+    [Fact]
+    public void Without_a_carrier_on_both_the_first_node_stays_first()
+    {
+        FencingRig rig = Pair();
+        rig[1].Node.NoteCarrier(false);
+        rig[2].Node.NoteCarrier(false);
+        rig.Disturb(rig[1], 65, cuts: true);
+
+        Assert.Same(rig[1], Assert.Single(rig.Orders).By);
     }
 
     [Theory]
