@@ -99,6 +99,7 @@ public sealed class TwoNodeTests
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
         await cluster.WaitUntilUpAsync();
         TestNode lives = cluster[1];
+        lives.Driver.Proof = Evidence.None; // Its own fence would race with the confirmation.
         await Eventually.Holds(
             async () => await lives.Runtime.PrepareRestartAsync(TimeSpan.FromMinutes(2), isDry: false) is null, "the restart");
         await lives.KillAsync();
