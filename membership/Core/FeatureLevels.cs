@@ -159,6 +159,7 @@ public static class FeatureLevels
         Command.KindOneofCase.GroupJoin when command.GroupJoin.KernelLockSpace.Length > 0 => KernelGroups,
         Command.KindOneofCase.GroupJoin when command.GroupJoin is not { AckDeadlineMs: 0, LateMember: LateMember.Unspecified } =>
             Membership,
+        Command.KindOneofCase.GroupReport when command.GroupReport.HeirProcessId != 0 => Rules,
         Command.KindOneofCase.CutReport when command.CutReport.IsWitness => TestedPaths,
         Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,
         Command.KindOneofCase.GroupLeave when command.GroupLeave.Holders.Count > 0 => MemberHealth,

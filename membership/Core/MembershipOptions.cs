@@ -116,6 +116,9 @@ public sealed record MembershipOptions
     public KernelMutations KernelMutations { get; init; }
 
     /// <inheritdoc cref="Mutations"/>
+    public ForgettingMutations ForgettingMutations { get; init; }
+
+    /// <inheritdoc cref="Mutations"/>
     public ToleranceMutations ToleranceMutations { get; init; }
 
     /// <summary>With more nodes than this, the duties do not run after every message. Only the simulator changes it.</summary>

@@ -275,7 +275,8 @@ public sealed class Lockd : IAsyncDisposable
             SharesLoop = true,
 
             // A client may name any group. One whose members name no kind may be an application's, or an in-process manager's of
-            // release 0.6.0, which masters otherwise than a lockd of that release and would grant a lock twice.
+            // release 0.6.0, which masters otherwise than a lockd of that release and would grant a lock twice. A named
+            // space admits a lockd of that release, and the cluster keeps other members without a kind out of it.
             RequiresKind = !settings.Spaces.Contains(space),
             Weight = rules.Weight,
             MovesTrees = rules.MovesTrees,

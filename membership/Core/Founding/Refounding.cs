@@ -107,7 +107,7 @@ public static class Refounding
         {
             // Since the copy it may have been forgotten, and have returned above the floor.
             group.Generation = Math.Max(group.Generation, saved.GenerationFloor);
-            Stop(group, leftOut);
+            Stop(group, leftOut, saved.FeatureLevel);
         }
 
         // Until it is first raised, Founding.Forgotten is the floor.
@@ -250,7 +250,7 @@ public static class Refounding
         }
     }
 
-    private static void Stop(SavedGroup group, ulong leftOut)
+    private static void Stop(SavedGroup group, ulong leftOut, uint featureLevel)
     {
         group.Generation += leftOut;
         if (group.Generation > Founding.GreatestGeneration - Founding.GenerationsLeftOut)
@@ -261,6 +261,10 @@ public static class Refounding
 
         if (group.Members.Count == 0 && group.Departed.All(departed => departed.Clean))
         {
+            GroupRecord emptied = SavedForms.ToGroup(group);
+            UnrecoveredDepartures.Add(emptied, emptied.Departed.Select(departed => departed.Member), featureLevel);
+            group.Unrecovered.Clear();
+            group.Unrecovered.AddRange(emptied.Unrecovered.Select(SavedForms.Of));
             group.Departed.Clear();
             group.Phase = SavedGroupPhase.GroupEmpty;
         }

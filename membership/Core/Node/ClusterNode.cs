@@ -77,6 +77,7 @@ public sealed partial class ClusterNode
             Engine = log.Traits,
             RestartMutations = options.RestartMutations,
             KernelMutations = options.KernelMutations,
+            ForgettingMutations = options.ForgettingMutations,
             ToleranceMutations = options.ToleranceMutations,
         };
         _settings = new SettingsInForce(options, State);

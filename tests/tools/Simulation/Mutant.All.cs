@@ -289,6 +289,7 @@ internal sealed partial record Mutant
         .. OfSessions(),
         .. OfRestarts(),
         .. OfKernels(),
+        .. OfGroups(),
         .. OfGate(),
         .. OfReleases(),
         .. OfMatrix(),

@@ -18,7 +18,7 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
 
     /// <summary>The kind of world that shows it soonest; null for any.</summary>
     public bool? InConsensus => Cell is not null ? null : NeedsTolerance ? false
-        : Membership != MembershipMutations.None || Restart != RestartMutations.None || Kernel != KernelMutations.None || Petting != PettingMutations.None || TrustsAddresses || TrustsSharedIdentities ? false : Raft != RaftMutations.None || FencerLies ? true : null;
+        : Membership != MembershipMutations.None || Restart != RestartMutations.None || Kernel != KernelMutations.None || Forgetting != ForgettingMutations.None || Petting != PettingMutations.None || TrustsAddresses || TrustsSharedIdentities ? false : Raft != RaftMutations.None || FencerLies ? true : null;
 
     /// <summary>What it may break, one by one.</summary>
     public IReadOnlyList<string> Promises => Promise.Split(", ");

@@ -1,8 +1,8 @@
 namespace Cluster.Membership;
 
-/// <summary>Deliberate mistakes in forgetting groups, for the tests of the state. Never set in production.</summary>
+/// <summary>Deliberate mistakes in forgetting groups and their members, for tests. Never set in production.</summary>
 [Flags]
-internal enum ForgettingMutations
+public enum ForgettingMutations
 {
     /// <summary>None.</summary>
     None = 0,
@@ -12,4 +12,7 @@ internal enum ForgettingMutations
 
     /// <summary>Forget a group that has no members, although it waits for departed ones (breaks S3).</summary>
     ForgetAwaitingGroup = 1 << 1,
+
+    /// <summary>Forget a departure that no generation has recovered.</summary>
+    DropUnrecovered = 1 << 2,
 }

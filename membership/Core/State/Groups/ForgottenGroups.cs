@@ -22,14 +22,20 @@ internal sealed class ForgottenGroups
 
     public void Add(GroupRecord group)
     {
-        _tombstones.Add(group.Name, new SavedGroup { Name = group.Name, Generation = group.Generation.Value, Kind = group.Kind });
+        SavedGroup tombstone = new() { Name = group.Name, Generation = group.Generation.Value, Kind = group.Kind };
+        tombstone.Unrecovered.AddRange(group.Unrecovered.Select(SavedForms.Of));
+        _tombstones.Add(group.Name, tombstone);
         if (_tombstones.Count <= MaxTombstones)
         {
             return;
         }
 
         _floor = Math.Max(_floor, _tombstones.Values.Select(each => each.Generation).Order().ElementAt(MaxTombstones / 2));
-        foreach (SavedGroup covered in _tombstones.Values.Where(each => each.Generation <= _floor).ToArray())
+
+        // The floor stands in for a generation, but not for departures.
+        bool sparesDepartures = _tombstones.Values.Sum(each => each.Unrecovered.Count) <= MaxTombstones / 4;
+        foreach (SavedGroup covered in _tombstones.Values
+            .Where(each => each.Generation <= _floor && !(sparesDepartures && each.Unrecovered.Count > 0)).ToArray())
         {
             _tombstones.Remove(covered.Name);
         }

@@ -30,6 +30,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             }
         }
 
+        group.Unrecovered = [];
         if (!group.IsKernelHeld && group.DepartedMap.Count > 0)
         {
             Stop(group, [], "the interim generation is recovered; what unfenced members may hold stays blocked");
@@ -228,6 +229,12 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             return;
         }
 
+        GroupMember[] named = UnrecoveredDepartures.Add(group, purged.Select(gone => gone.Member), context.FeatureLevel);
+        if (Mutants.IsOn(context.ForgettingMutations, ForgettingMutations.DropUnrecovered))
+        {
+            group.Unrecovered = [];
+        }
+
         if (group.MemberMap.Count == 0)
         {
             group.DepartedMap.Clear();
@@ -248,7 +255,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         List<GroupMember> bySlot = [.. group.MemberMap.Values.Select(record => record.Member)];
         bySlot.Sort(static (left, right) => left.Slot.CompareTo(right.Slot));
         start.Members.AddRange(bySlot.Select(SavedForms.Of));
-        start.Departed.AddRange(purged.Select(departed => SavedForms.Of(departed.Member)));
+        start.Departed.AddRange(named.Select(SavedForms.Of));
         start.Unfenced.AddRange(unfenced.Select(gone => new UnfencedMemberInfo
         {
             Member = SavedForms.Of(gone.Member),

@@ -74,16 +74,20 @@ internal sealed class GroupJoins(
         (string kind, bool requiresKind) = context.FeatureLevel >= FeatureLevels.Kinds
             ? (join.Kind, join.RequiresKind)
             : ("", false);
-        if (groups.Forgotten.Find(join.Group) is { } former && GroupKinds.RefusalOf(former, kind, requiresKind) is { } taken)
+        GroupRecord? former = groups.Forgotten.Find(join.Group);
+        if (former is not null && GroupKinds.RefusalOf(former, kind, requiresKind) is { } taken)
         {
             return context.Refused(OutcomeCode.Conflict, taken);
         }
 
+        bool isStranger = join.IsStranger && context.FeatureLevel >= FeatureLevels.Rules;
         GroupRecord group = groups.Find(join.Group) ?? groups.Add(join.Group, join.RequiredEvidence, kind);
-        if (GroupKinds.RefusalOf(group, kind, requiresKind) is { } otherKind)
+        if ((GroupKinds.RefusalOf(group, kind, requiresKind) ?? GroupKinds.RefusalOfStranger(group, kind, isStranger)) is { } mix)
         {
-            return context.Refused(OutcomeCode.Conflict, otherKind);
+            return context.Refused(OutcomeCode.Conflict, mix);
         }
+
+        group.Unrecovered = UnrecoveredDepartures.Inherited(former ?? group, kind);
 
         if (group.Phase == GroupPhase.Empty)
         {
@@ -132,6 +136,7 @@ internal sealed class GroupJoins(
                 Health = isWatched && join.Reports ? MemberHealth.Well : null,
                 Kind = kind,
                 RequiresKind = requiresKind,
+                IsStranger = isStranger,
                 TakesInterim = takesInterim,
                 IsNewcomer = takesInterim,
             });
@@ -148,6 +153,12 @@ internal sealed class GroupJoins(
             || !group.MemberMap.TryGetValue(new MemberId(report.Member), out GroupMemberRecord? record))
         {
             return context.Refused(OutcomeCode.NotFound, $"member {report.Member} is not in group {report.Group}");
+        }
+
+        if (report.HeirProcessId != 0 && context.FeatureLevel >= FeatureLevels.Rules)
+        {
+            (record.ProcessId, record.ProcessStart) = (report.HeirProcessId, report.HeirProcessStart);
+            return context.Accepted();
         }
 
         record.Health = report.Reports ? new MemberHealth(report.Hung, [.. report.Unreachable], [.. report.Awaited]) : null;

@@ -53,6 +53,9 @@ public sealed class GroupRecord
     /// <summary>Members that no start has named as departed yet; if the kernel holds it, all since it was last ready.</summary>
     public IReadOnlyCollection<DepartedMember> Departed => DepartedMap.Values;
 
+    /// <summary>See <see cref="UnrecoveredDepartures"/>. They keep no slot, and block nothing.</summary>
+    internal IReadOnlyList<GroupMember> Unrecovered { get; set; } = [];
+
     /// <summary>What holds it up, by the reports of its members and their daemons; null if they know of nothing.</summary>
     public GroupStall? Stall => GroupBlame.StallOf(this);
 
@@ -102,6 +105,9 @@ public sealed class GroupMemberRecord
     /// <summary>It shares the group with no member of unknown kind.</summary>
     internal bool RequiresKind { get; init; }
 
+    /// <summary>It names no kind, and is known not to be a lock server.</summary>
+    internal bool IsStranger { get; init; }
+
     /// <summary>It can serve an interim generation.</summary>
     internal bool TakesInterim { get; set; }
 
@@ -117,10 +123,10 @@ public sealed class GroupMemberRecord
     public ulong Nonce { get; }
 
     /// <summary>Its process on its node.</summary>
-    public int ProcessId { get; }
+    public int ProcessId { get; internal set; }
 
     /// <summary>That process's start time in clock ticks since boot.</summary>
-    public ulong ProcessStart { get; }
+    public ulong ProcessStart { get; internal set; }
 
     /// <summary>The newest generation it has acknowledged.</summary>
     public Generation Acknowledged { get; internal set; }

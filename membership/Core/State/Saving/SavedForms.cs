@@ -173,6 +173,7 @@ internal static class SavedForms
             Kind = group.Kind,
             KernelLockSpace = group.KernelLockSpace,
             FencedIncarnation = group.FencedIncarnation.Value,
+            Unrecovered = { group.Unrecovered.Select(Of) },
         };
         foreach (GroupMemberRecord member in group.MemberMap.Values)
         {
@@ -185,6 +186,7 @@ internal static class SavedForms
                 Acknowledged = member.Acknowledged.Value,
                 Kind = member.Kind,
                 RequiresKind = member.RequiresKind,
+                IsStranger = member.IsStranger,
                 TakesInterim = member.TakesInterim,
                 IsNewcomer = member.IsNewcomer,
                 Summary = member.Summary,
@@ -228,6 +230,7 @@ internal static class SavedForms
             Kind = saved.Kind,
             KernelLockSpace = saved.KernelLockSpace,
             FencedIncarnation = new Incarnation(saved.FencedIncarnation),
+            Unrecovered = [.. saved.Unrecovered.Select(ToMember)],
         };
         foreach (SavedMember member in saved.Members)
         {
@@ -236,6 +239,7 @@ internal static class SavedForms
                 Acknowledged = new Generation(member.Acknowledged),
                 Kind = member.Kind,
                 RequiresKind = member.RequiresKind,
+                IsStranger = member.IsStranger,
                 TakesInterim = member.TakesInterim,
                 IsNewcomer = member.IsNewcomer,
                 Summary = member.Summary,

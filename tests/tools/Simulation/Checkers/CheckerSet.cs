@@ -44,6 +44,7 @@ internal sealed class CheckerSet
             new BootstrapChecker(world),
             new ExpiredLeaseChecker(world, Facts),
             new FenceBeforeRecoverChecker(world, Facts),
+            new DepartureChecker(world),
             new IntentChecker(world, Facts),
             new DeadStaysDeadChecker(world),
             new TokenChecker(world),

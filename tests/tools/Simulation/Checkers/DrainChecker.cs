@@ -10,6 +10,7 @@ internal sealed class DrainChecker(World world) : Checker(world)
     private readonly SortedDictionary<uint, ulong> _drainingSince = [];
     private readonly SortedSet<uint> _arbiters = [];
     private readonly SortedSet<ulong> _successors = [];
+    private readonly SortedSet<ulong> _named = [];
 
     public override string Rule => "draining";
 
@@ -37,7 +38,8 @@ internal sealed class DrainChecker(World world) : Checker(world)
             case ClusterEvent.KindOneofCase.GroupStart:
                 foreach (GroupMemberInfo member in clusterEvent.GroupStart.Members)
                 {
-                    if (clusterEvent.GroupStart.Departed.Any(gone => gone.Node == member.Node && gone.Member < member.Member))
+                    if (clusterEvent.GroupStart.Departed.Any(gone =>
+                        gone.Node == member.Node && gone.Member < member.Member && !_named.Contains(gone.Member)))
                     {
                         _successors.Add(member.Member);
                     }
@@ -45,6 +47,7 @@ internal sealed class DrainChecker(World world) : Checker(world)
                     Require(member, clusterEvent.GroupStart.Group);
                 }
 
+                _named.UnionWith(clusterEvent.GroupStart.Departed.Select(gone => gone.Member));
                 break;
         }
     }

@@ -91,6 +91,7 @@ internal sealed class Daemon : HostProcess
                 Mutations = world.Mutant.Membership,
                 RestartMutations = world.Mutant.Restart,
                 KernelMutations = world.Mutant.Kernel,
+                ForgettingMutations = world.Mutant.Forgetting,
                 ToleranceMutations = world.Mutant.Tolerance,
                 Resumes = resumes,
                 RestartPoint = machine.RestartPoint,
