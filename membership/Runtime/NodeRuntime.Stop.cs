@@ -311,6 +311,11 @@ public sealed partial class NodeRuntime
                 UnprovenMember.AllOf(node.State, node.Incarnation),
                 node.Settings.Groups.KillAfter),
             cancellation).ConfigureAwait(false);
+        if (canLeave)
+        {
+            _members.AskToLeave();
+        }
+
         return canLeave && blockers.Tick(members, killAfter);
     }
 

@@ -250,6 +250,7 @@ internal sealed class MemberRequests(
     public async Task<RequestResult> LeaveAsync(MemberSession session, LeaveGroup leave, CancellationToken cancellation)
     {
         var member = new MemberId(leave.Member);
+        MemberHeirs.Release(host.Holders, session, member);
         if (FindLive(session, leave.Member) is { } stay)
         {
             session.BeginLeave(member);
@@ -316,6 +317,11 @@ internal sealed class MemberRequests(
     internal static uint KillableGroup(PeerCredentials client) =>
         UserDatabase.IsOwnGroup(client.User, client.Group) ? client.Group : UserDatabase.NoGroup;
 
+    /// <summary>lockd of release 0.6.0 always asked for a grace period, and knew none of the later options.</summary>
+    private static bool MayBeFirstLockd(JoinGroup join) =>
+        join is { GraceAfterExitMs: > 0, Reports: false, Holders: null, KeyFingerprint: "", Admission: "", TakesInterim: false }
+        && join.Endpoint.Contains(':', StringComparison.Ordinal);
+
     private MemberSession.Stay? FindLive(MemberSession session, ulong member) =>
         session.Find(new MemberId(member)) is { } stay && stay.Incarnation == host.Lease.Current.Incarnation ? stay : null;
 
@@ -352,6 +358,7 @@ internal sealed class MemberRequests(
                 LateMember = join.LateMember,
                 Kind = join.Kind,
                 RequiresKind = join.RequiresKind,
+                IsStranger = host.FeatureLevel >= FeatureLevels.Rules && join.Kind.Length == 0 && !MayBeFirstLockd(join),
                 TakesInterim = join.TakesInterim,
                 KernelLockSpace = join.KernelLockSpace,
                 Adopts = join.Adopts,

@@ -4,14 +4,15 @@ using Cluster.Membership;
 namespace Cluster.Runtime.MemberSocket;
 
 /// <summary>
-/// One client object of one process, across its connections: the stays it holds. Ends when its process has ended, or when it is
-/// disconnected and holds nothing. All members are guarded by the session's own lock.
+/// One client object of one process, across its connections: the stays it holds. Ends when it is disconnected, and its process
+/// has ended or it holds nothing. All members are guarded by the session's own lock.
 /// </summary>
 internal sealed class MemberSession(ulong number, ProcessIdentity process, CancellationToken processEnded)
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<MemberId, Stay> _stays = [];
     private readonly HashSet<MemberId> _leaving = [];
+    private ProcessIdentity _process = process;
     private MemberConnection? _connection;
     private Task _lastBegun = Task.CompletedTask;
     private int _joining;
@@ -21,8 +22,28 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
     /// <summary>The number that the client drew.</summary>
     public ulong Number => number;
 
-    /// <summary>The client's process.</summary>
-    public ProcessIdentity Process => process;
+    /// <summary>The client's process, or its heir.</summary>
+    public ProcessIdentity Process
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _process;
+            }
+        }
+
+        set
+        {
+            lock (_gate)
+            {
+                _process = value;
+            }
+        }
+    }
+
+    /// <summary>By which an heir is recognized; see <see cref="MemberHeirs.SocketsOf"/>.</summary>
+    public IReadOnlySet<string> Sockets { get; set; } = new HashSet<string>();
 
     /// <summary>The user of its latest connection; null before it has had one with this daemon.</summary>
     public uint? User { get; set; }

@@ -136,6 +136,27 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
+    /// <summary>
+    /// The node is about to leave: ends the memberships of other programs, which would otherwise learn of it by a signal.
+    /// A process that holds something for others is left its time, as are the cluster's own, which their units stop in order.
+    /// </summary>
+    public void AskToLeave()
+    {
+        lock (_gate)
+        {
+            foreach (MemberSession session in _sessions.Values.Select(known => known.Session))
+            {
+                if (session.Stays() is [var first, ..] stays && stays.All(stay => !stay.IsKernelHeld
+                    && stay.Join is { Holders: null, GraceAfterExitMs: 0 } && !GroupKinds.IsOwn(stay.Join.Kind)))
+                {
+                    Client.Protocol.Ended ended =
+                        new() { Incarnation = first.Incarnation.Value, Reason = "clusterd is stopping" };
+                    session.Connection?.Post(new Client.Protocol.ServerMessage { Ended = ended });
+                }
+            }
+        }
+    }
+
     /// <summary>The connection over which a member can be reached; null when there is none.</summary>
     public MemberConnection? FindConnection(MemberId member)
     {
@@ -267,7 +288,7 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         try
         {
             bool told = false;
-            while (!session.Process.HasEnded())
+            while (!session.Process.HasEnded() || await LivesOnAsync(session, detached).ConfigureAwait(false))
             {
                 Task change = detached.Next;
                 bool attached = session.IsAttached;
@@ -312,6 +333,34 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         catch (OperationCanceledException)
         {
             // The daemon stops.
+        }
+    }
+
+    /// <summary>A session's process has ended. While its connection is open, another process has inherited it.</summary>
+    private async Task<bool> LivesOnAsync(MemberSession session, ChangeNotifier detached)
+    {
+        for (TimeSpan pause = s_detachedPause; ; pause = s_attachedPause)
+        {
+            // Usually the connection has closed with the process, and only its reader is late.
+            Task change = detached.Next;
+            if (session.IsAttached)
+            {
+                await Task.WhenAny(change, Task.Delay(pause, _stop.Token)).ConfigureAwait(false);
+                _stop.Token.ThrowIfCancellationRequested();
+            }
+
+            if (!session.IsAttached)
+            {
+                return false;
+            }
+
+            int former = session.Process.Id;
+            if (MemberHeirs.Find(session) is { } heir && MemberHeirs.TryInstall(host, session, heir))
+            {
+                RuntimeLog.MemberInherited(logger, former, heir.Id, Words(session.Stays()));
+                _departures.Own(MemberHeirs.PublishAsync(host, session, _stop.Token));
+                return true;
+            }
         }
     }
 

@@ -80,6 +80,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     /// <summary>Whether a member has neither asked to leave nor been seen to end.</summary>
     public bool IsStaying(MemberId member) => _sessions.IsStaying(member);
 
+    /// <inheritdoc cref="MemberSessions.AskToLeave"/>
+    public void AskToLeave() => _sessions.AskToLeave();
+
     /// <summary>From now on no client may join; the others are served on.</summary>
     public void RefuseJoins() => _refusing = true;
 
@@ -211,6 +214,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         }
 
         session.User = credentials.User;
+        session.Sockets = MemberHeirs.SocketsOf(process);
         before?.Abort();
         try
         {

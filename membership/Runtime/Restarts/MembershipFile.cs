@@ -115,6 +115,16 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         }
     }
 
+    /// <summary>The session's members are another process now.</summary>
+    public void NoteProcess(MemberSession session)
+    {
+        ProcessIdentity process = session.Process;
+        foreach (MemberSession.Stay stay in session.Stays())
+        {
+            Change(stay.Member, kept => (kept.ProcessId, kept.ProcessStart) = (process.Id, process.StartTicks));
+        }
+    }
+
     /// <summary>The member has left, but is not out of its group before its holders have let go.</summary>
     public void MarkLeft(MemberId member) => Change(member, kept => kept.HasLeft = true);
 

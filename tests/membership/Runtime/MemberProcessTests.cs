@@ -128,13 +128,13 @@ public sealed class MemberProcessTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         TestNode node = cluster.Nodes.First(each => !each.Runtime.Status.Log.IsLeader);
-        using Process process = StartMember(node, "g");
+        using Process process = StartMember(node, "deaf");
         await Eventually.Ends(process.StandardOutput.ReadLineAsync(), "the member process to join");
         try
         {
             Task<bool> stopping = node.StopAsync();
             await Eventually.Holds(
-                () => node.Log.Lines.Any(line => line.Contains($" of g (process {process.Id})", StringComparison.Ordinal)),
+                () => node.Log.Lines.Any(line => line.Contains($" of deaf (process {process.Id})", StringComparison.Ordinal)),
                 "the daemon to name the process");
 
             // Longer than a daemon waits for a member that no exit would remove.
@@ -151,7 +151,7 @@ public sealed class MemberProcessTests
 
     [Theory]
     [InlineData("silent", "was hung")]
-    [InlineData("g", "kept its node from stopping")]
+    [InlineData("deaf", "kept its node from stopping")]
     public async Task A_member_at_fault_is_ended_and_named_and_its_node_is_not_fenced(string group, string fault)
     {
         await using TestCluster cluster = await TestCluster.StartEndingProcessesAsync();
@@ -160,7 +160,7 @@ public sealed class MemberProcessTests
         try
         {
             await survivor.ReadyWithAsync(2);
-            if (group == "g")
+            if (group == "deaf")
             {
                 Assert.True(await Eventually.Ends(cluster[2].StopAsync(), "n2 to leave"));
             }

@@ -10,7 +10,7 @@ internal static class MemberProcess
     {
         // SOCKET GROUP|kernel:LOCK_SPACE [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>".
         // Acknowledges every start. In the group "silent" it promises reports, and sends none.
-        // So it does in "busy", where it also computes until it reads a line.
+        // So it does in "busy", where it also computes until it reads a line. In "deaf" it ignores the end of its membership.
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         MembershipClient client = await MembershipClient.ConnectAsync(args[0], timeout.Token);
@@ -36,6 +36,7 @@ internal static class MemberProcess
             }
         }
 
+        await Task.Delay(args[1] == "deaf" ? Timeout.Infinite : 0);
         return 3;
     }
 
