@@ -8,7 +8,11 @@ namespace Cluster.Api.Contract;
 /// <param name="Endpoint">Where the other members reach it.</param>
 /// <param name="Acknowledged">The newest generation it has recovered.</param>
 public sealed record GroupMemberDocument(
-    ulong Member, int Slot, string Node, ulong Incarnation, string Endpoint, ulong Acknowledged);
+    ulong Member, int Slot, string Node, ulong Incarnation, string Endpoint, ulong Acknowledged)
+{
+    /// <summary>The id of its process on its node; absent for a member that the kernel or a service holds.</summary>
+    public int? ProcessId { get; init; }
+}
 
 /// <summary>A departed member, which the next generation's start will report.</summary>
 /// <param name="Member">The id of the group membership that ended.</param>

@@ -219,7 +219,10 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
                 member.Member.NodeName,
                 member.Member.Incarnation.Value,
                 member.Member.Endpoint,
-                member.Acknowledged.Value)),
+                member.Acknowledged.Value)
+            {
+                ProcessId = record.IsKernelHeld ? null : member.ProcessId,
+            }),
         ],
         Departed =
         [

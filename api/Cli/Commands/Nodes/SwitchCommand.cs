@@ -143,11 +143,15 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         }
 
         (LockSpaceDocument space, _) = await api.GetAsync($"/v1/locks/{Uri.EscapeDataString(group)}", ApiJson.Default.LockSpaceDocument, cancellation).ConfigureAwait(false);
+        (GroupDocument listed, _) = await api.GetAsync(
+            $"/v1/groups/{Uri.EscapeDataString(group)}", ApiJson.Default.GroupDocument, cancellation).ConfigureAwait(false);
         IEnumerable<string> members = space.Members.Where(member => member.Node == node).Select(member => member.Report switch
         {
             { StaysFor: { Length: > 0 } reason } report => $"{report.Manager}, for {reason}",
             { Manager: "kernel" } => "the kernel, until you unmount or deactivate what uses it",
             { } report => $"{report.Manager}, which is just leaving or can't be asked to leave",
+            null when listed.Members.FirstOrDefault(each => each.Member == member.Member) is { ProcessId: { } process } =>
+                $"process {process}, which has not left ({member.Problem})",
             null => $"a member that does not answer ({member.Problem})",
         });
         return $"  {group}: {string.Join("; ", members)}";
