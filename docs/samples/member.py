@@ -1,6 +1,7 @@
-"""A group member that shares out eight shards: python3 member.py SOCKET GROUP
+"""A group member that shares out eight shards: python3 member.py SOCKET GROUP [--history]
 
-It prints what a lock manager would do. It leaves by exiting, which its daemon sees.
+It prints what a lock manager would do, and with --history each step of work, for the conformance kit. It leaves by exiting, which
+its daemon sees. One thread does everything, so no acknowledgement overtakes a step, and a hung step stops the reports.
 """
 import secrets
 import select
@@ -20,8 +21,11 @@ def now_ns():
 
 
 class Member:
-    def __init__(self, group):
+    def __init__(self, group, has_history):
         self.group = group
+        self.has_history = has_history
+        self.node = self.name = None
+        self.generation = 0
         self.process = secrets.randbits(64)
         self.socket = None
         self.position = None  # of the last event
@@ -31,7 +35,7 @@ class Member:
         self.shards = []
         self.is_ready = self.was_serving = False
         self.last_request = 1
-        join = pb.JoinGroup(request=1, group=group, endpoint="none", nonce=secrets.randbits(64),
+        join = pb.JoinGroup(request=1, group=group, kind="example-shards", endpoint="none", nonce=secrets.randbits(64),
                             required_evidence=events.CONFIRMED_BY_HUMAN, reports=True)
         self.unanswered = {1: pb.ClientMessage(join_group=join)}
 
@@ -53,7 +57,7 @@ class Member:
     def receive(self):
         data, report_at = b"", 0
         while True:
-            if select.select([self.socket], [], [], 0.05)[0]:
+            while select.select([self.socket], [], [], 0 if data else 0.02)[0]:
                 if not (more := self.socket.recv(65536)):
                     raise ConnectionResetError()
                 data += more
@@ -71,6 +75,17 @@ class Member:
         if is_serving != self.was_serving:
             self.was_serving = is_serving
             print(f"serving {self.shards}" if is_serving else "paused", flush=True)
+        if is_serving:
+            self.note(f"begin shard-{shard} {self.generation}" for shard in self.shards)
+            self.work(self.shards)
+
+    def work(self, shards):
+        time.sleep(0.5)  # Write here, with the generation as the fencing token.
+        self.note(f"end shard-{shard}" for shard in shards)
+
+    def note(self, lines):
+        if self.has_history:
+            print("".join(f"{self.name} {line}\n" for line in lines), end="", flush=True)
 
     def handle(self, message):
         kind = message.WhichOneof("kind")
@@ -78,6 +93,8 @@ class Member:
             if self.position is not None and message.welcome.events_after != self.position:
                 sys.exit("ended: events were missed")
             self.position = message.welcome.events_after
+            self.node, self.name = message.welcome.node, message.welcome.name
+            self.take_drain(any(node.draining for node in message.welcome.snapshot.nodes if node.id == self.node))
             self.take_lease(message.welcome.lease)
             for request in self.unanswered.values():
                 self.send(request)
@@ -96,6 +113,10 @@ class Member:
         elif kind == "refused" and message.refused.reason not in (pb.STOPPING, pb.TRIMMED):
             sys.exit(f"refused: {message.refused.detail}")
 
+    def take_drain(self, is_draining):
+        if is_draining:
+            sys.exit("left: the node is being drained")
+
     def take_lease(self, lease):
         if self.joined and lease.incarnation != self.joined.incarnation:
             sys.exit("ended: the node's incarnation is over")
@@ -112,6 +133,7 @@ class Member:
 
     def take_event(self, event):
         kind = event.WhichOneof("kind")
+        self.take_drain(event.node_changed.node == self.node and event.node_changed.draining)
         if kind not in ("group_stop", "group_start", "group_ready") or getattr(event, kind).group != self.group:
             return
         if not self.joined:
@@ -122,18 +144,19 @@ class Member:
             if self.joined.member in event.group_stop.departed:
                 sys.exit(f"ended: {event.group_stop.reason}")
             self.is_ready = False
-            self.serve()
         elif kind == "group_start":
             self.recover(event.group_start)
         else:
             self.is_ready = True
 
     def recover(self, start):
-        for gone in start.departed:
-            print(f"recovering for {gone.node_name}", flush=True)  # It has left, or is proven stopped.
         members = [each.member for each in start.members]
         if self.joined.member not in members:
             sys.exit("ended: not a member of this generation")
+        for gone in start.departed:
+            print(f"recovering for {gone.node_name}", flush=True)  # It has left, or is proven stopped.
+            self.note([f"recovered {gone.node_name}"])
+        self.generation = start.generation
         self.shards = list(range(members.index(self.joined.member), SHARDS, len(members)))
         self.last_request += 1
         ack = pb.Acknowledge(request=self.last_request, group=self.group, member=self.joined.member,
@@ -142,4 +165,4 @@ class Member:
         self.send(self.unanswered[ack.request])
 
 
-Member(sys.argv[2]).run(sys.argv[1])
+Member(sys.argv[2], "--history" in sys.argv[3:]).run(sys.argv[1])

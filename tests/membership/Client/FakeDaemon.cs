@@ -125,9 +125,9 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
     {
     }
 
-    public void Report(LocalMemberReport report)
-    {
-    }
+    public ConcurrentQueue<LocalMemberReport> Reports { get; } = new();
+
+    public void Report(LocalMemberReport report) => Reports.Enqueue(report);
 
     public Task<string?> FindObjectionAsync(MemberSession joiner, JoinGroup join, CancellationToken cancellation) =>
         Task.FromResult<string?>(null);

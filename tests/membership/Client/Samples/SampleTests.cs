@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Cluster.Client.Tests.Samples;
 
-/// <summary>The samples of docs/developing/client.md are the files of this folder: compiled with the tests, run here.</summary>
+/// <summary>The samples of docs/developing/client.md are compiled with the tests, and run here.</summary>
 public sealed class SampleTests
 {
     [Fact]
@@ -14,54 +14,40 @@ public sealed class SampleTests
     {
         string root = Root();
         string samples = Path.Combine(root, "tests", "membership", "Client", "Samples");
-        Assert.Null(SamplePage.Check(Path.Combine(root, "docs", "developing", "client.md"), samples, "LockManagerSample", "HostSample"));
+        string page = Path.Combine(root, "docs", "developing", "client.md");
+        Assert.Null(SamplePage.Check(page, Path.Combine(root, "docs", "samples", "store"), "Store"));
+        Assert.Null(SamplePage.Check(page, samples, "HostSample"));
     }
 
     [Fact]
-    public async Task The_lock_manager_grants_when_its_group_is_ready_and_ends_with_the_incarnation()
+    public async Task The_store_writes_when_its_group_is_ready_and_leaves_when_it_is_stopped()
     {
-        await using var daemon = new FakeDaemon { Decide = command => new CommandOutcome(OutcomeCode.Accepted, 1, command.GroupJoin is null ? 0UL : 101, "") };
+        await using var daemon = new FakeDaemon { Decide = _ => new CommandOutcome(OutcomeCode.Accepted, 1, 101, "") };
         daemon.Grant(7, TimeSpan.FromMinutes(10));
-        var manager = new LockManager(daemon.SocketPath, "127.0.0.1:7301");
         using var stop = new CancellationTokenSource();
-        Task running = manager.RunAsync(stop.Token);
+        using var history = new StringWriter();
+        TextWriter shared = TextWriter.Synchronized(history);
+        Task running = Store.RunAsync(daemon.SocketPath, shared, stop.Token);
         await Eventually.Holds(() => !daemon.Commands.IsEmpty, "the join");
-        daemon.EmitStart("orders", 1, 101);
+        daemon.EmitStart("store", 1, 101);
         await Eventually.Holds(() => daemon.Commands.Any(command => command.GroupAck is { Generation: 1 }), "the acknowledgement");
-        Assert.Equal(0, manager.Granted);
-        daemon.Emit(new ClusterEvent { GroupReady = new GroupReadyEvent { Group = "orders", Generation = 1 } });
-        await Eventually.Holds(() => manager.Granted > 0, "a grant");
-        daemon.EndIncarnation("declared down");
-        await Eventually.Ends(running, "the manager to end");
-        await stop.CancelAsync();
-    }
+        Assert.Equal("", Written());
+        daemon.Emit(new ClusterEvent { GroupReady = new GroupReadyEvent { Group = "store", Generation = 1 } });
+        await Eventually.Holds(() => Written().StartsWith("n2 begin data 1", StringComparison.Ordinal), "a write");
 
-    [Fact]
-    public async Task An_expelled_lock_manager_grants_nothing_while_it_leaves()
-    {
-        await using var daemon = new FakeDaemon
+        await stop.CancelAsync();
+        await Eventually.Ends(running, "the store to end");
+
+        Assert.EndsWith("n2 end data\nleft the group: it was asked to stop\n", Written(), StringComparison.Ordinal);
+        Assert.NotNull(daemon.Commands.Last().GroupLeave);
+
+        string Written()
         {
-            Decide = command => command.GroupLeave is null ? new CommandOutcome(OutcomeCode.Accepted, 1, 101, "") : null,
-        };
-        daemon.Grant(7, TimeSpan.FromMinutes(10));
-        var manager = new LockManager(daemon.SocketPath, "127.0.0.1:7301");
-        using var stop = new CancellationTokenSource();
-        Task running = manager.RunAsync(stop.Token);
-        await Eventually.Holds(() => !daemon.Commands.IsEmpty, "the join");
-        daemon.EmitStart("orders", 1, 101);
-        daemon.Emit(new ClusterEvent { GroupReady = new GroupReadyEvent { Group = "orders", Generation = 1 } });
-        await Eventually.Holds(() => manager.Granted > 0, "a grant");
-
-        daemon.Emit(new ClusterEvent { GroupStop = new GroupStopEvent { Group = "orders", Generation = 1, Departed = { 101 } } });
-        await Eventually.Holds(() => daemon.Commands.Any(command => command.GroupLeave is not null), "the leave");
-        long granted = manager.Granted;
-        await Task.Delay(200, stop.Token);
-        long later = manager.Granted;
-        daemon.Release.SetResult();
-        await Eventually.Ends(running, "the manager to end");
-        await stop.CancelAsync();
-
-        Assert.Equal(granted, later);
+            lock (shared)
+            {
+                return history.ToString();
+            }
+        }
     }
 
     [Fact]
