@@ -77,6 +77,7 @@ add_files() {
   ln -s ../lib/clusterd/lockd "$tree/usr/sbin/lockd"
   ln -s ../lib/clusterd/cluster-dlmd "$tree/usr/sbin/cluster-dlmd"
   install -t "$tree/usr/lib/clusterd" packaging/kernel/dlm-helper packaging/systemd/restart-{after-crash,in-place}
+  install -t "$tree/usr/lib/clusterd" packaging/ctdb/ctdb-mutex-helper
   install -D -m 644 -t "$tree/usr/lib/udev/rules.d" packaging/kernel/*.rules
   CC=${cross:+${cross}gcc} packaging/kernel/libcmap.sh "$tree/usr/lib/clusterd/cmap"
   find "$tree/usr/lib/clusterd/cmap" -type f -exec chmod a-x {} +
