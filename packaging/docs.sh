@@ -6,9 +6,33 @@ mkdir -p "$1"
 out=$(realpath "$1")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-# Only the manual's kinds of file: nothing that a build or an editor left, and no project file, which needs the checkout.
+# Only the manual's kinds of file: nothing that a build or an editor left, and no project file that needs the checkout.
 (cd docs && find . \( -name bin -o -name obj -o -name packages.lock.json -o -name '.?*' \) -prune -o -type f \
   -regextype posix-extended -regex '.*\.(md|png|svg|json|yaml|cs|py)' -exec cp --parents -t "$out" {} +)
+
+# project SAMPLE ASSEMBLY KIND PACKAGE [ATTRIBUTES]: a sample's project file for a user, who has the NuGet packages.
+version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props)
+project() {
+  cat >"$out/samples/$1/$2.csproj" <<TEXT
+<Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup>
+    <TargetFramework>net10.0</TargetFramework>
+    <OutputType>$3</OutputType>
+    <ImplicitUsings>enable</ImplicitUsings>
+    <Nullable>enable</Nullable>
+  </PropertyGroup>
+  <ItemGroup>
+    <PackageReference Include="$4" Version="$version" ${5:+$5 }/>
+  </ItemGroup>
+</Project>
+TEXT
+}
+
+# The daemon brings Cluster.Fencing itself, so no copy of it may lie beside a plug-in.
+project acme-fencing acme Library Cluster.Fencing 'ExcludeAssets="runtime"'
+project locks locks Library Cluster.Locks
+project store store Exe Cluster.Client
+project turns turns Exe Cluster.Locks
 
 # The contributors' pages are no part of the manual. The decisions stay, because the guarantees and the chart's values cite them.
 rm -r "$out/internals"

@@ -77,6 +77,9 @@ public sealed record LocalClusterOptions
     /// <summary>Prepares a node's folder, and returns a script to boot in place of the usual one.</summary>
     public Func<NodeDefinition, string>? Boot { get; init; }
 
+    /// <summary>Further lines for the usual boot script, which start something in the background.</summary>
+    public Func<NodeDefinition, string>? MoreBoot { get; init; }
+
     /// <summary>Further lines for every node's configuration file.</summary>
     public string MoreConfiguration { get; init; } = "";
 

@@ -183,6 +183,7 @@ internal static class NodeFiles
                 + $"--lockd-socket run/lockd.sock --listen {node.Hosts[0]}:{node.InProcessPort} --shared '{sharedFolder}' --journal workload.journal --stop-file ../stop && touch workload.ended &");
         }
 
+        script.AppendLine(options.MoreBoot?.Invoke(node));
         script.AppendLine("trap 'true' TERM");
         script.AppendLine("while [ -n \"$(jobs -pr)\" ]; do wait; done");
         return script.ToString();

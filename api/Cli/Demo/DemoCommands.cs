@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using Cluster.Api.Cli.Commands;
+using Cluster.Api.Cli.Demo.Conformance;
 using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Cli.Demo.Workload;
 using Cluster.Tests.BmcSimulator;
@@ -79,7 +80,7 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console, Fun
             + "loses its locks and rejoins. Needs no root, and touches no real cluster or device.")
         {
             report, keep, stop, breakage, gfs2, kernel, _timing, _tolerance, _engine, _anonymousAdmin,
-            Up(), WorkloadCommand.Build(), Bmc(),
+            Up(), new CheckMemberCommand(console).Build(), new CheckAgentCommand(console).Build(), WorkloadCommand.Build(), Bmc(),
         };
         demo.Validators.Add(result =>
         {
@@ -136,7 +137,7 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console, Fun
     }
 
     /// <summary>Covers a closed terminal too: the nodes are sessions of their own and would outlive it.</summary>
-    private static async Task<int> UntilSignalAsync(Func<CancellationToken, Task<int>> run)
+    internal static async Task<int> UntilSignalAsync(Func<CancellationToken, Task<int>> run)
     {
         using CancellationTokenSource ended = new();
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);

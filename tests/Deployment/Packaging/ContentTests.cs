@@ -31,9 +31,12 @@ public sealed partial class ContentTests(BuiltPackages packages)
     {
         UnpackedPackage root = await packages.ProgramsAsync();
 
-        Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry));
+        Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry) && !SampleProject().IsMatch(entry));
         Assert.Equal(
-            ["cluster-dlmd", "clusterctl", "clusterd", "cmap", "dlm-helper", "lockd", "restart-after-crash", "restart-in-place"],
+            [
+                "cluster-dlmd", "clusterctl", "clusterd", "cmap", "ctdb-mutex-helper", "dlm-helper", "lockd",
+                "restart-after-crash", "restart-in-place",
+            ],
             Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
         // One link leads to corosync's library, which need not be installed.
@@ -81,4 +84,7 @@ public sealed partial class ContentTests(BuiltPackages packages)
 
     [GeneratedRegex(@"^usr/share/.*/(bin|obj)$|(^|/)\.|(~|\.(dll|pdb|dbg|cache|csproj|props|targets|orig|new|deps\.json))$")]
     private static partial Regex Litter();
+
+    [GeneratedRegex(@"^usr/share/doc/clusterd/samples/[a-z-]+/[a-z]+\.csproj$")]
+    private static partial Regex SampleProject();
 }

@@ -3,6 +3,7 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 using Cluster.Integration.Tests.Shell;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Packages;
@@ -94,6 +95,20 @@ public sealed class NuGetTests(LocalFeed feed, LockServer server) : IClassFixtur
         }
 
         Assert.True(failures.Count == 0, string.Join('\n', failures));
+    }
+
+    [Fact]
+    public async Task Every_installed_sample_builds_from_the_packages_alone()
+    {
+        await feed.UseAsync($"'{RepositoryLayout.Root}/packaging/docs.sh' manual");
+        IEnumerable<string> projects = Directory.GetDirectories(feed["manual/samples"])
+            .Select(folder => $"""<Project Path="{Assert.Single(Directory.GetFiles(folder, "*.csproj"))}" />""");
+        await File.WriteAllTextAsync(feed["samples.slnx"], $"<Solution>{string.Concat(projects)}</Solution>");
+
+        await feed.UseAsync($"{Build} -warnaserror samples.slnx");
+
+        string[] plugIn = Directory.GetFiles(feed["manual/samples/acme-fencing/bin/Debug/net10.0"], "*.dll");
+        Assert.Equal("acme.dll", Path.GetFileName(Assert.Single(plugIn)));
     }
 
     private string Version => Elements(feed.Packages[0], "version").Single().Value;
