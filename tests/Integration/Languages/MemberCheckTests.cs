@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Cluster.Tests.DevCluster;
-using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Languages;
 

@@ -59,7 +59,7 @@ internal sealed class AgentTrial(
             await SwitchOnAsync(agent).ConfigureAwait(false);
             output.WriteLine("passed: on");
 
-            if (_secrets.Shown.Count > 0)
+            if (!_secrets.Shown.IsEmpty)
             {
                 Secrets wrong = new() { AreWrong = true, Shown = _secrets.Shown };
                 await TryBrokenAsync(device, wrong, agent).ConfigureAwait(false);
