@@ -14,6 +14,7 @@ public sealed class OtherBlockTests
         ("docs/developing/shell.md", "ini", 1), // LockCommandTests
         ("docs/fencing/webhook.md", "http", 1), // WebhookAgentTests
         ("docs/operating/archive.md", "sql", 2), // QueryTests
+        ("docs/operating/ctdb.md", "ini", 1), // CtdbTests has this line with its own paths
         ("docs/operating/file-systems.md", "", 1), // FileSystemPageTests
         ("docs/operating/quick-start.md", "text", 3), // QuickStartTests
 

@@ -43,6 +43,9 @@ public sealed class ShellBlockTests
         ("kubectl -n locks exec daemonset/", "it needs running pods"),
         ("LOCKD_OPTIONS=", "it is a line of lockd.env, which lockd's CommandLineTests parses"),
         ("clusterctl demo\n", "InstalledDemoTests runs the command, but does not read it from the page"),
+        ("clusterctl demo check-member ", "MemberCheckTests runs these commands on the checkout's builds of the samples"),
+        ("clusterctl demo check-agent ", "it switches a machine off; AgentCheckTests runs the command on simulated devices"),
+        ("apt install ctdb", "it needs systemd; CtdbTests starts CTDB without it"),
         ("for pod in ", "it needs running pods"),
     ];
 

@@ -107,7 +107,7 @@ internal sealed class MemberFaults(MemberRig rig, MemberCheck check, TimeSpan le
         await DelayAsync(2000).ConfigureAwait(false);
         await rig.UntilAsync(rig.Nodes, s_answerLimit, seen => IsClient || GroupIn(seen)?.Stall?.Node == node.Name
             ? null
-            : new BrokenDutyException("reports", $"the program on {node.Name} is frozen, and the cluster can't tell"))
+            : new BrokenDutyException("reports", $"the program on {node.Name} is frozen, but is not found hung"))
             .ConfigureAwait(false);
         rig.Mark(node, MemberHistory.Resumed);
         MemberRig.SignalProgram(node, Libc.SIGCONT);
