@@ -25,7 +25,9 @@ public sealed class GroupBurstTests
         Assert.Equal((33ul, 1000), (_driver.LastStart.Generation, _driver.LastStart.Members.Count));
         Assert.All(_driver.LastStart.Members, each => Assert.True(_driver.LeaveGroup(each.Member).Accepted));
         Assert.Equal((GroupPhase.Empty, 65ul), (Group.Phase, Group.Generation.Value));
-        Assert.InRange(_driver.State.Events.SavedBytes, 1, 500_000);
+
+        // No generation is acknowledged, so each of the last 32 starts repeats the departures.
+        Assert.InRange(_driver.State.Events.SavedBytes, 1, 800_000);
     }
 
     [Fact]
