@@ -85,6 +85,9 @@ public enum ToleranceMutations : long
     /// <summary>End local members for lack of quorum before the tolerance has passed (breaks L5).</summary>
     StopWithinTolerance = 1L << 33,
 
+    /// <summary>Give each new controller of a kernel's lock space the whole deadline (breaks L2).</summary>
+    TolerateCrashLoop = 1L << 34,
+
     /// <summary>Take a link that only one end reports for a cut (breaks L3).</summary>
     BelieveOneEndOfCut = 1L << 52,
 

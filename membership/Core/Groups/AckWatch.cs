@@ -27,6 +27,24 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
         }
     }
 
+    /// <summary>
+    /// The reports explain the stall, so the deadline stands still. It begins again only for members that may be held up.
+    /// </summary>
+    public void Excuse(GroupRecord group, TimeSpan span, MonotonicTime now)
+    {
+        Postpone(group, span);
+        if (_waits.TryGetValue(group.Name, out Wait? wait))
+        {
+            foreach (GroupMemberRecord member in group.MemberMap.Values)
+            {
+                if (member.Health is null or { IsHung: true } || GroupBlame.Waits(group, member))
+                {
+                    wait.LastWaited[member.Member.Id] = now;
+                }
+            }
+        }
+    }
+
     public void Tick(GroupRecord group, MonotonicTime now)
     {
         if (!_waits.TryGetValue(group.Name, out Wait? wait) || wait.Generation != group.Generation)

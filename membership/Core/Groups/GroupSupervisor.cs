@@ -10,13 +10,14 @@ namespace Cluster.Membership;
 /// </summary>
 /// <remarks>
 /// While a member's node is suspect, the group's deadlines stand still (L5). They do not begin again, or a node that pauses now
-/// and then would keep a hung member in its group for ever.
+/// and then would keep a hung member in its group for ever. The same holds for a link that keeps failing.
 /// </remarks>
 internal sealed class GroupSupervisor(
     ClusterState state, LeaseGrantor grantor, MemberPenalties penalties, MembershipMutations mutations) : IDuty
 {
     private readonly BlameWatch _blame = new(penalties);
     private readonly AckWatch _acks = new(penalties, mutations);
+    private readonly CrashLoopWatch _loops = new(penalties);
     private MonotonicTime _tickedAt;
 
     bool IDuty.IsIdle => !state.Groups.Any(static group => group.Phase is GroupPhase.Stopped or GroupPhase.Starting);
@@ -29,6 +30,7 @@ internal sealed class GroupSupervisor(
     {
         _blame.Reset();
         _acks.Reset();
+        _loops.Reset();
     }
 
     public void Tick(IDutyHost host, MonotonicTime now)
@@ -56,6 +58,16 @@ internal sealed class GroupSupervisor(
             return;
         }
 
+        if (state.FeatureLevel >= FeatureLevels.Rules)
+        {
+            _loops.Tick(state, elapsed, now);
+        }
+
+        if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.TolerateCrashLoop))
+        {
+            _loops.Reset();
+        }
+
         foreach (GroupRecord group in state.Groups)
         {
             GroupStall? stall = state.StallOf(group);
@@ -71,10 +83,17 @@ internal sealed class GroupSupervisor(
                 isExcused = false;
             }
 
-            // A cut is left to CutWatch, and makes no member late.
-            if (isExcused || stall is { IsCut: true })
+            if (isExcused)
             {
                 _acks.Forget(group);
+                _blame.Forget(group);
+                continue;
+            }
+
+            // A cut is left to CutWatch, and makes no member late.
+            if (stall is { IsCut: true })
+            {
+                _acks.Excuse(group, elapsed, now);
                 _blame.Forget(group);
                 continue;
             }
@@ -96,7 +115,7 @@ internal sealed class GroupSupervisor(
             if (stall is { Cause: GroupStallCause.Hung }
                 || (stall is { Cause: GroupStallCause.Unreachable } && !group.IsKernelHeld))
             {
-                _acks.Forget(group);
+                _acks.Excuse(group, elapsed, now);
                 _blame.Tick(group, stall, now);
                 continue;
             }
@@ -115,5 +134,7 @@ internal sealed class GroupSupervisor(
 
     /// <summary>On the leader: which members pay for holding up a group, and when; null when none does.</summary>
     public string? TimeLeft(GroupRecord group, MonotonicTime now) =>
-        state.HasSuspect(group) ? null : _blame.TimeLeft(group, now) ?? _acks.TimeLeft(group, now);
+        state.HasSuspect(group) || state.StallOf(group) is { IsCut: true }
+            ? null
+            : _blame.TimeLeft(group, now) ?? _acks.TimeLeft(group, now);
 }
