@@ -78,9 +78,9 @@ internal sealed class ScriptedNode(InMemoryNode inner)
         Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
     }
 
-    public void Cordon()
+    public void Cordon(bool isCordoned = true)
     {
-        Labels = new Dictionary<string, string> { [NodeLabels.Cordoned] = "true" };
+        Labels = isCordoned ? new Dictionary<string, string> { [NodeLabels.Cordoned] = "true" } : [];
         Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
     }
 

@@ -166,6 +166,26 @@ public sealed class FirstUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_named_space_is_left_while_the_node_is_cordoned_and_holds_nothing_there()
+    {
+        await _lockds.StartAsync(settings => settings with { Spaces = ["idle", "held"] });
+        await _lockds.StartAsync(settings => settings with { Spaces = ["idle"] });
+        HeldLock held = await (await _lockds.ConnectAsync(0, "held")).LockAsync("r", LockMode.EX);
+
+        _lockds.Nodes[0].Cordon();
+
+        await Eventually.Holds(() => _lockds.Cluster.MembersOf("idle").Count == 1, "the first lockd to leave");
+        Assert.Single(_lockds.Cluster.MembersOf("held"));
+        await held.UnlockAsync();
+        await TakeAndGoAsync(0, "idle");
+        await Eventually.Holds(() => _lockds.Cluster.MembersOf("idle").Count == 1, "it to leave after its client");
+
+        _lockds.Nodes[0].Cordon(isCordoned: false);
+
+        await Eventually.Holds(() => _lockds.Cluster.MembersOf("idle").Count == 2, "it to join without a client");
+    }
+
+    [Fact]
     public async Task A_space_is_not_left_while_a_members_node_is_suspect()
     {
         await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon });

@@ -50,8 +50,8 @@ internal sealed class ServedSpaces(
     private readonly UserShare _share = new(settings.MaxSpaces, settings.UserSharePercent);
     private readonly SpaceMarks _marks = new(settings.ClientSocket, logger);
 
-    // The named lock spaces from which this lockd was expelled. They are joined again without a client.
-    private readonly HashSet<string> _expelled = [];
+    // The named lock spaces that this lockd has left, expelled or cordoned. They are joined again without a client.
+    private readonly HashSet<string> _leftNamed = [];
     private volatile ServedSpace[] _joined = [];
     private long _rejoinAtMs;
 
@@ -305,8 +305,8 @@ internal sealed class ServedSpaces(
             }
 
             long now = Environment.TickCount64;
-            RejoinExpelled(now);
-            foreach (SpaceEntry entry in _entries.Values.Where(entry => entry is { IsOnDemand: true, Expulsion: null }).ToArray())
+            Rejoin(now, isCordoned);
+            foreach (SpaceEntry entry in _entries.Values.Where(entry => entry.Expulsion is null).ToArray())
             {
                 if (isCordoned && entry.HoldsNothing())
                 {
@@ -315,7 +315,7 @@ internal sealed class ServedSpaces(
                         Leave(entry, "this node is cordoned");
                     }
                 }
-                else if (!entry.IsUnused)
+                else if (!entry.IsOnDemand || !entry.IsUnused)
                 {
                     entry.Touch();
                 }
@@ -335,7 +335,7 @@ internal sealed class ServedSpaces(
         }
     }
 
-    private void RejoinExpelled(long now)
+    private void Rejoin(long now, bool isCordoned)
     {
         if (now < _rejoinAtMs || stop.IsCancellationRequested)
         {
@@ -346,13 +346,9 @@ internal sealed class ServedSpaces(
         foreach (SpaceEntry entry in _entries.Values.Where(one => one.Expulsion?.IsCompleted == true && one.IsUnused).ToArray())
         {
             Leave(entry, "it was expelled");
-            if (!entry.IsOnDemand)
-            {
-                _expelled.Add(entry.Name);
-            }
         }
 
-        foreach (string name in _expelled.Where(each => !_entries.ContainsKey(each) && !IsDraining))
+        foreach (string name in _leftNamed.Where(each => !_entries.ContainsKey(each) && !IsDraining && !isCordoned))
         {
             _ = Add(name);
         }
@@ -385,6 +381,11 @@ internal sealed class ServedSpaces(
         space.IsLeftUnused = !space.Host.Loss.IsLost; // One that has ended only seems unused: it has dropped its orphans.
         entry.Watch.Unregister();
         _entries.Remove(entry.Name);
+        if (!entry.IsOnDemand)
+        {
+            _leftNamed.Add(entry.Name);
+        }
+
         _joined = Array.FindAll(_joined, other => other.Host != space.Host);
         Log.LeavingSpace(logger, entry.Name, why);
         _leaving[entry.Name] = Task.Run(

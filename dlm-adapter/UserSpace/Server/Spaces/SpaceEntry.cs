@@ -17,7 +17,7 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
 
     public string Name => name;
 
-    /// <summary>False for a lock space that the operator has named, which is never left for being unused.</summary>
+    /// <summary>False for a lock space that the operator has named, which is left unused only on a cordoned node.</summary>
     public bool IsOnDemand => isOnDemand;
 
     public Task<ServedSpace> Joining { get; set; } = null!;
