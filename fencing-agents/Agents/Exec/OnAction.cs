@@ -19,6 +19,7 @@ internal sealed class OnAction(AgentRun run)
             return FenceResult.Failed(FenceFailure.Configuration, $"{run.Agent} has no action 'on'. Use another agent.");
         }
 
+        await new ReservationCheck(run).BeforeOnAsync().ConfigureAwait(false);
         var half = run.Remaining / 2;
         var ordered = await OrderAsync().ConfigureAwait(false);
         if (Unfences && ordered.ExitCode != 0)

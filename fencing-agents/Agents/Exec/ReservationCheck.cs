@@ -12,10 +12,45 @@ internal sealed partial class ReservationCheck(AgentRun run)
     // After a reset or a preemption, a disk fails one command for each unit attention that it has to report.
     private const int Tries = 4;
 
+    // All members get their orders at once, so this has to cover only a commit and a slow machine.
+    private static readonly TimeSpan TimeForOthers = TimeSpan.FromSeconds(3);
+
     /// <summary>Empty for other agents, and where the agent finds its disks by itself.</summary>
     private readonly string[] _disks = run.Profile.Traits.ReservationTool is { } tool && run.Metadata.Find(tool) is not null
         ? run.Profile.Settings["devices"]?.Split(',') ?? []
         : [];
+
+    /// <summary>Null if the agent derives it.</summary>
+    private string? Key => run.Profile.Settings["key"] ?? (run.Profile.Traits.NodeNameIsPlug ? null : run.PlugsOrDevice()[0]);
+
+    /// <summary>
+    /// The agent's <c>on</c> registers and reserves in one go, and the disk then refuses the writes of every member that is
+    /// slower. So on a disk without a reservation, each member first only registers, and leaves the others time to do the same.
+    /// A failure here is ignored: the agent registers again, and checks the result.
+    /// </summary>
+    public async Task BeforeOnAsync()
+    {
+        var deadline = new Deadline(run.Remaining / 4);
+        var hasRegistered = false;
+        foreach (var disk in _disks)
+        {
+            if (Key is { } key && await ReadAsync("-r", disk, deadline).ConfigureAwait(false) is { ExitCode: 0 } answer
+                && !Holder().IsMatch(answer.Output))
+            {
+                string[] keeps = run.Profile.Settings.IsYes("aptpl") ? ["-Z"] : [];
+                string[] order = run.Profile.Traits.ReservationTool == "mpathpersist_path"
+                    ? ["-o", "--register", $"--param-sark={key}"]
+                    : ["-n", "-o", "-I", "-S", key, .. keeps];
+                _ = await run.CallToolAsync([.. Tool(), .. order, "-d", disk], deadline.Remaining).ConfigureAwait(false);
+                hasRegistered = true;
+            }
+        }
+
+        if (hasRegistered)
+        {
+            await run.PauseAsync(TimeForOthers < deadline.Remaining ? TimeForOthers : deadline.Remaining).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>
     /// Why no order should be given; null if it may. Without a reservation the agent would remove the key and then fail, and no
@@ -60,7 +95,7 @@ internal sealed partial class ReservationCheck(AgentRun run)
             return failed;
         }
 
-        var key = run.Profile.Settings["key"] ?? (run.Profile.Traits.NodeNameIsPlug ? null : run.PlugsOrDevice()[0]);
+        var key = Key;
         foreach (var disk in status.Power == PowerState.On && key is not null && _disks.Length > 1 ? _disks : [])
         {
             var keys = await ReadAsync("-k", disk, new Deadline(run.Remaining)).ConfigureAwait(false);
@@ -114,12 +149,14 @@ internal sealed partial class ReservationCheck(AgentRun run)
         return answer;
     }
 
-    private string[] Command(string what, string disk)
+    private string[] Command(string what, string disk) =>
+        [.. Tool(), "-i", .. run.Profile.Settings.IsYes("readonly") ? ["-y"] : Array.Empty<string>(), what, "-d", disk];
+
+    private string[] Tool()
     {
         var settings = run.Profile.Settings;
         string[] sudo = settings.IsYes("use_sudo") || settings.IsYes("sudo") ? Program("sudo_path") : [];
-        string[] readOnly = settings.IsYes("readonly") ? ["-y"] : [];
-        return [.. sudo, .. Program(run.Profile.Traits.ReservationTool!), "-i", .. readOnly, what, "-d", disk];
+        return [.. sudo, .. Program(run.Profile.Traits.ReservationTool!)];
 
         string[] Program(string parameter) =>
             (settings[parameter] ?? run.Metadata.Find(parameter)?.Default ?? parameter[..^"_path".Length])

@@ -74,6 +74,26 @@ public sealed class ReservationTests : IDisposable
         Assert.Equal((expected, lacksKey), (probe.Failure, probe.HasSupplyOff));
     }
 
+    [Theory]
+    [InlineData("fence_scsi", "", "-n -o -I -S 00a1 -d")]
+    [InlineData("fence_mpath", "", "-o --register --param-sark=00a1 -d")]
+    [InlineData("fence_scsi", Reserved, null)]
+    [InlineData("fence_scsi", null, null)]
+    public async Task A_member_registers_and_waits_for_the_others_before_it_reserves(string name, string? second, string? order)
+    {
+        var log = _folder["log"];
+        var tool = _folder.Script("persist", $"#!/bin/sh\n[ $1 = -i ] && exec cat $4\necho \"$*\" >> {log}\n");
+        var parameter = name == "fence_mpath" ? "mpathpersist_path" : "sg_persist_path";
+        using StandIn agent = new(name, $"key devices {parameter}:string:{tool}", $"[ $action != on ] || echo on >> {log}");
+        var watch = System.Diagnostics.Stopwatch.StartNew();
+
+        var on = await agent.RunAsync(Device(agent, second), FenceAction.On);
+
+        Assert.True(on.Succeeded, on.Detail);
+        Assert.Equal(order is null ? ["on"] : [$"{order} {_folder["b"]}", "on"], File.ReadAllLines(log));
+        Assert.True(order is null || watch.Elapsed > TimeSpan.FromSeconds(2.5), $"it waited only {watch.Elapsed}");
+    }
+
     // Every other command meets a unit attention.
     private StandIn Agent(string name, string off, int status = 2)
     {
