@@ -29,6 +29,20 @@ public sealed partial class NodeRuntime
         Task stopped = Task.WhenAny(_completion.Task, Task.Delay(Timeout.Infinite, stop));
         new Thread(() => TestMachine(stopped)) { IsBackground = true, Name = "cluster check" }.Start();
         new OwnedTasks(_logger).Own(TestPathsAsync(_survey, stop));
+        if (RevertWatch.HasDriver)
+        {
+            new Thread(() => WatchReverts(RevertWatch.KernelLog, stopped)) { IsBackground = true, Name = "cluster revert" }
+                .Start();
+        }
+    }
+
+    /// <summary>Follows a kernel log until the task ends.</summary>
+    internal void WatchReverts(string log, Task stopped)
+    {
+        if (RevertWatch.Run(log, () => Inbox.Post(new RevertedCall()), stopped) is { } problem)
+        {
+            RuntimeLog.RevertsUnseen(_logger, log, problem);
+        }
     }
 
     private bool HasLostLockd() => _lockd is { } lockd && lockd.IsLost(

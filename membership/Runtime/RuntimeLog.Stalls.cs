@@ -10,4 +10,7 @@ internal static partial class RuntimeLog
 
     [LoggerMessage(1091, LogLevel.Information, "The stall of the replicated log has ended, or its leader has changed")]
     public static partial void LogStallEnded(ILogger logger);
+
+    [LoggerMessage(1092, LogLevel.Information, "A revert of this machine would go unnoticed. Can't read {Log}: {Problem}")]
+    public static partial void RevertsUnseen(ILogger logger, string log, string problem);
 }

@@ -11,15 +11,29 @@ namespace Cluster.Membership;
 internal sealed class NoQuorumStop(SettingsInForce settings, MembershipOptions options) : IDuty
 {
     private MonotonicTime? _since;
+    private MonotonicTime? _revertedAt;
 
     /// <summary>True once stays were ended, until there is a quorum again.</summary>
     public bool IsStopped { get; private set; }
 
     void IDuty.Paused(TimeSpan gap, MonotonicTime now) => _since = _since is null ? null : now;
 
+    /// <summary>
+    /// Ends the stays until there is a new lease. Their members remember locks that they may have released since, so a new lease
+    /// of the same incarnation must not serve them (S8).
+    /// </summary>
+    public void Reverted(IDutyHost host, MonotonicTime now)
+    {
+        if (host.Member is not null || host.IsResuming)
+        {
+            (IsStopped, _revertedAt) = (true, now);
+            host.Effects.StaysEnded = "this virtual machine was reverted or cloned; release everything, and join again";
+        }
+    }
+
     public void Tick(IDutyHost host, MonotonicTime now)
     {
-        bool knowsOfQuorum = host.KnowsOfQuorum(now);
+        bool knowsOfQuorum = host.KnowsOfQuorum(now) && !(host.LeaseDeadline <= _revertedAt);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.IgnoreNoQuorum))
         {
             knowsOfQuorum = true;
@@ -27,7 +41,7 @@ internal sealed class NoQuorumStop(SettingsInForce settings, MembershipOptions o
 
         if (knowsOfQuorum || (host.Member is null && !host.IsResuming))
         {
-            _since = null;
+            (_since, _revertedAt) = (null, null);
             IsStopped = false;
             return;
         }

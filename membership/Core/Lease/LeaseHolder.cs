@@ -9,6 +9,7 @@ internal sealed class LeaseHolder(
     LeaseGrantor grantor) : IDuty
 {
     private MonotonicTime _askedAt = MonotonicTime.DistantPast;
+    private MonotonicTime _revertedAt = MonotonicTime.DistantPast;
     private (TimeSpan Sum, MonotonicTime Until) _stalls = (TimeSpan.Zero, MonotonicTime.DistantPast);
 
     /// <summary>When the lease ends.</summary>
@@ -27,6 +28,9 @@ internal sealed class LeaseHolder(
     /// <summary>A new life begins without a lease.</summary>
     public void Reset() => (Deadline, GrantedAsOf) = (MonotonicTime.DistantPast, MonotonicTime.DistantPast);
 
+    /// <summary>The clock has been set back, so no stamp from before counts any more (S2).</summary>
+    public void Reverted(MonotonicTime now) => (Deadline, _revertedAt) = (Deadline < now ? Deadline : now, now);
+
     public void Tick(IDutyHost host, MonotonicTime now)
     {
         Incarnation incarnation = host.Incarnation;
@@ -39,7 +43,7 @@ internal sealed class LeaseHolder(
         if (status.IsLeader)
         {
             // A majority acknowledged this leader as of ConfirmedAt, so a later leader waits a whole lease from after that.
-            if (grantor.MayGrant(now) && grantor.Deserves(own, incarnation))
+            if (grantor.MayGrant(now) && grantor.Deserves(own, incarnation) && status.ConfirmedAt > _revertedAt)
             {
                 Deadline = MonotonicTime.Max(Deadline, status.ConfirmedAt + settings.Timing.Lease);
                 GrantedAsOf = MonotonicTime.Max(GrantedAsOf, status.ConfirmedAt);
@@ -55,7 +59,7 @@ internal sealed class LeaseHolder(
 
     public void Receive(LeaseGrant grant, Incarnation incarnation, MonotonicTime now)
     {
-        if (incarnation != Incarnation.None && grant.Incarnation == incarnation && grant.Stamp <= now)
+        if (incarnation != Incarnation.None && grant.Incarnation == incarnation && grant.Stamp <= now && grant.Stamp > _revertedAt)
         {
             // A shorter one does not take back what was granted before: the leader waits for the longer.
             TimeSpan lease = grant.Duration > TimeSpan.Zero ? grant.Duration : settings.Timing.Lease;

@@ -415,6 +415,17 @@ public sealed partial class ClusterNode
         _stalls.Disk.Tested(isDone, now);
     }
 
+    /// <summary>Reports that this machine was reverted or cloned with its memory, and so with its clock.</summary>
+    public void MachineReverted(MonotonicTime now)
+    {
+        Begin(now);
+        _holder.Reverted(now);
+        _stop.Reverted(this, now);
+        Log.Abdicate(now);
+        IsCalm = false;
+        Advance(now);
+    }
+
     /// <summary>Reports that one of <see cref="NodeEffects.CutProbes"/> got through. One that did not needs no report.</summary>
     public void CutProbePassed(CutProbe probe, MonotonicTime now)
     {

@@ -196,6 +196,12 @@ internal sealed class DiskTestedCall(bool isDone) : NodeCall
     public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.DiskTested(isDone, now);
 }
 
+/// <summary>The kernel has reported that this virtual machine was reverted or cloned.</summary>
+internal sealed class RevertedCall : NodeCall
+{
+    public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.MachineReverted(now);
+}
+
 /// <summary>A silent node's kubelet has answered, or its machine has refused the connection.</summary>
 internal sealed class KubeletAnsweredCall(KubeletProbe probe, bool isRefusal) : NodeCall
 {
