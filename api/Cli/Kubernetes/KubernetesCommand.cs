@@ -88,10 +88,17 @@ internal sealed class KubernetesCommand(CliConsole console)
         {
             _state, _socket, pod, uid,
         };
-        return InPod(command, isService: true, (result, kubernetes, cancellation) => Task.WhenAny(
-            WorkerOf(result, kubernetes).RenewAsync(result.GetRequiredValue(pod), result.GetRequiredValue(uid), cancellation),
-            new CordonWatch(kubernetes, FolderOf(result), new RoundLog(console.Error))
-                .RunAsync(result.GetRequiredValue(_socket), cancellation)).Unwrap());
+        return InPod(command, isService: true, async (result, kubernetes, cancellation) =>
+        {
+            string name = result.GetRequiredValue(pod);
+            Task deletion = new DeletionWatch(kubernetes, InstallationOf(result), FolderOf(result), new RoundLog(console.Error))
+                .RunAsync(name, cancellation);
+            Task first = await Task.WhenAny(
+                WorkerOf(result, kubernetes).RenewAsync(name, result.GetRequiredValue(uid), cancellation),
+                new CordonWatch(kubernetes, FolderOf(result), new RoundLog(console.Error))
+                    .RunAsync(result.GetRequiredValue(_socket), cancellation)).ConfigureAwait(false);
+            await (cancellation.IsCancellationRequested ? deletion : first).ConfigureAwait(false);
+        });
     }
 
     private Command Depart()

@@ -18,6 +18,25 @@ internal sealed class StateFolder(string path)
 
     public bool IsConfigured => File.Exists(ConfigurationFile);
 
+    /// <summary>What the <see cref="DeletionWatch"/> has seen, for the hook in another container.</summary>
+    public bool IsPodDeleted
+    {
+        get => File.Exists(DeletionMark);
+        set
+        {
+            if (value)
+            {
+                File.WriteAllText(DeletionMark, "");
+            }
+            else
+            {
+                File.Delete(DeletionMark);
+            }
+        }
+    }
+
+    private string DeletionMark => Path.Combine(path, "pod-deleted");
+
     private string Pki => Path.Combine(path, "pki");
 
     private string EnrollmentFile => Path.Combine(path, "enrollment.json");

@@ -11,16 +11,21 @@ namespace Cluster.Api.Cli.Kubernetes.Workers;
 internal sealed class StopHook(KubeConnection kubernetes, Installation installation, ApiClient own, RoundLog log)
 {
     /// <summary>Once it is known that the pod has its own grace period.</summary>
-    private static readonly TimeSpan s_unselectedLimit = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan LongLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_retry = TimeSpan.FromMilliseconds(500);
+
+    private volatile bool _isUnselected;
 
     /// <summary>The kubelet deducts the hook from the grace period, which is often 10 s in a graceful node shutdown.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>Asked at the <see cref="Limit"/>: a deleted pod has the time to wait for a slow API server.</summary>
+    public Func<bool> IsPodDeleted { get; init; } = () => false;
+
     public async Task RunAsync(Func<Enrollment> read, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Limit);
+        Task expiry = ExpireAsync(limit);
         Func<Task>? tell = null;
         try
         {
@@ -33,6 +38,11 @@ internal sealed class StopHook(KubeConnection kubernetes, Installation installat
         {
             log.Write("Stopping without a drain. If the cluster then lacks this vote, select the Node again.");
         }
+        finally
+        {
+            await limit.CancelAsync().ConfigureAwait(false);
+            await expiry.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
 
         async Task<bool> TryAsync()
         {
@@ -42,6 +52,12 @@ internal sealed class StopHook(KubeConnection kubernetes, Installation installat
         }
     }
 
+    private async Task ExpireAsync(CancellationTokenSource limit)
+    {
+        await Task.Delay(Limit, limit.Token).ConfigureAwait(false);
+        limit.CancelAfter(Limit < LongLimit && (_isUnselected || IsPodDeleted()) ? LongLimit - Limit : TimeSpan.Zero);
+    }
+
     /// <returns>Null if there is nothing to tell.</returns>
     private async Task<Func<Task>?> ChooseAsync(Func<Enrollment> read, CancellationTokenSource limit)
     {
@@ -49,12 +65,12 @@ internal sealed class StopHook(KubeConnection kubernetes, Installation installat
         {
             Enrollment stored = read();
             string name = stored.Self.Name;
-            KubeApi api = kubernetes.Begin(s_unselectedLimit, limit.Token);
+            KubeApi api = kubernetes.Begin(LongLimit, limit.Token);
             Func<JsonObject, bool> selects = await installation.ReadSelectorAsync(api).ConfigureAwait(false);
             if (await api.GetAsync($"api/v1/nodes/{stored.Node}").ConfigureAwait(false) is not { } json || !selects(json))
             {
                 // Kubernetes stops the pod sooner than the issuer notices.
-                limit.CancelAfter(s_unselectedLimit);
+                _isUnselected = true;
                 return () => DrainAsync(name, "its Node is not selected", limit.Token);
             }
 

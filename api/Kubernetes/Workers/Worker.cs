@@ -72,7 +72,8 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
         _ = roots.Certificates;
 
         using var own = new ApiClient(Endpoint.Parse($"unix:{socket}"), new Access(null, null, null));
-        await new StopHook(kubernetes, installation, own, log).RunAsync(Stored, cancellation).ConfigureAwait(false);
+        StopHook hook = new(kubernetes, installation, own, log) { IsPodDeleted = () => folder.IsPodDeleted };
+        await hook.RunAsync(Stored, cancellation).ConfigureAwait(false);
     }
 
     private Enrollment Stored() => folder.Read()

@@ -101,13 +101,20 @@ public sealed class KubeApi
     }
 
     /// <summary>Waits until a list has an object that the field selector matches; false if the server ends the watch.</summary>
-    public async Task<bool> WatchForAsync(string path, string fields)
+    public async Task<bool> WatchForAsync(string path, string fields) =>
+        Text(await WatchAsync(path, fields, version: "").ConfigureAwait(false), "type") == "ADDED";
+
+    /// <summary>
+    /// The first event after a resource version; null if the server ends the watch. Without a version, a watch begins with the
+    /// objects that match already.
+    /// </summary>
+    public async Task<JsonObject?> WatchAsync(string path, string fields, string version)
     {
-        // Without a resource version, a watch begins with the objects that match already.
         var seconds = Math.Max(1, (int)(Remaining.TotalSeconds * 0.9));
-        var asked = $"{path}?watch=true&timeoutSeconds={seconds}&fieldSelector={Uri.EscapeDataString(fields)}";
+        var asked = $"{path}?watch=true&timeoutSeconds={seconds}&fieldSelector={Uri.EscapeDataString(fields)}"
+            + (version.Length > 0 ? $"&resourceVersion={Uri.EscapeDataString(version)}" : "");
         var answer = await SendAsync(HttpMethod.Get, asked, null, null, isWatch: true).ConfigureAwait(false);
-        return Require(answer, "watch", path) is { Length: > 0 } first && Text(Parse(first, path), "type") == "ADDED";
+        return Require(answer, "watch", path) is { Length: > 0 } first ? Parse(first, path) : null;
     }
 
     /// <summary>Changes an object by a JSON merge patch; false when somebody else changed it since it was read.</summary>

@@ -135,6 +135,23 @@ public sealed class EnrollmentTests(ControlPlane kubernetes) : IClassFixture<Con
         await site.StopAsync("b");
     }
 
+    [Fact]
+    public async Task A_worker_learns_by_a_watch_that_its_pod_is_deleted()
+    {
+        ControlPlane.SkipWithout();
+        using var site = new WorkerSite(kubernetes, "deletion");
+        await site.InstallAsync();
+        await site.AddNodeAsync("a");
+        await site.StartIssuerAsync();
+        await site.StartAsync("a");
+        await site.ShowsAsync("a", "a=1:up", voters: 1);
+
+        await site.KubectlAsync("delete", "pod", site["a"].Name, "--wait=false");
+
+        await site.LogsAsync("a", "renew", "is being deleted");
+        Assert.True(File.Exists(site["a"].Local("/var/lib/cluster/pod-deleted")));
+    }
+
     /// <summary>With a dead Node, and with two issuers that race for the CA and the bootstrap.</summary>
     private static async Task FormAsync(WorkerSite site)
     {

@@ -30,9 +30,7 @@ rules:
   - { apiGroups: [""], resources: [events], verbs: [create] }
 {{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $name) $worker) }}
 rules:
-  {{- if $fencers }}
-  - { apiGroups: [""], resources: [pods], verbs: [delete] }
-  {{- end }}
+  - { apiGroups: [""], resources: [pods], verbs: [watch{{ if $fencers }}, delete{{ end }}] }
   - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-members], verbs: [get] }
   - { apiGroups: [apps], resources: [daemonsets], resourceNames: [{{ $name }}], verbs: [get] }
 {{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" (printf "%s.issuer" $global)) $issuer) }}

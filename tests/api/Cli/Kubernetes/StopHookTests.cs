@@ -38,6 +38,33 @@ public sealed class StopHookTests : StandInCluster
     {
         SetReady(status, message);
         Server.Put("/apis/apps/v1/namespaces/locks/daemonsets/locks-cluster", """{ "spec": { "template": { "spec": {} } } }""");
+
+        JsonNode? change = await RunAsync(Eventually.Deadline, () => false);
+
+        Assert.Equal(drains, (bool?)change?["draining"] == true);
+        Assert.Equal(announced, (string?)change?["labels"]?["kubernetes-replacing"]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_a_deleted_pod_waits_for_a_slow_API_server_to_learn_that_its_Node_is_not_selected(bool isDeleted)
+    {
+        Server.Put(
+            "/apis/apps/v1/namespaces/locks/daemonsets/locks-cluster",
+            """{ "spec": { "template": { "spec": { "nodeSelector": { "locks": "yes" } } } } }""");
+        TaskCompletionSource answers = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Server.Faults.AnswersAfter = answers.Task;
+
+        // It is asked at the limit, so the server answers only after that.
+        JsonNode? change = await RunAsync(TimeSpan.FromMilliseconds(10), () => isDeleted && answers.TrySetResult());
+
+        Assert.Equal(isDeleted, (bool?)change?["draining"] == true);
+    }
+
+    /// <returns>What the hook has changed of its member.</returns>
+    private async Task<JsonNode?> RunAsync(TimeSpan limit, Func<bool> isPodDeleted)
+    {
         byte[] member = JsonSerializer.SerializeToUtf8Bytes(
             FakeCluster.Node(1, "n1", NodeState.Up) with { Version = "1" }, ApiJson.Default.NodeDocument);
         List<JsonNode?> changes = [];
@@ -56,13 +83,12 @@ public sealed class StopHookTests : StandInCluster
         using ApiClient own = new(Endpoint.Parse($"http://{daemon.Address.Authority}"), new(null, null, null));
         StopHook hook = new(kubernetes, new("locks", "locks-cluster"), own, new RoundLog(TextWriter.Null))
         {
-            Limit = Eventually.Deadline,
+            Limit = limit,
+            IsPodDeleted = isPodDeleted,
         };
 
         await hook.RunAsync(() => new Enrollment("n1", self, self, "", "", ""), CancellationToken.None);
 
-        JsonNode? change = changes.SingleOrDefault();
-        Assert.Equal(drains, (bool?)change?["draining"] == true);
-        Assert.Equal(announced, (string?)change?["labels"]?["kubernetes-replacing"]);
+        return changes.SingleOrDefault();
     }
 }

@@ -9,6 +9,9 @@ public sealed class ApiFaults
     /// <summary>Answers so many requests with 429.</summary>
     public int Throttled { get; set; }
 
+    /// <summary>All requests but watches wait for this.</summary>
+    public Task AnswersAfter { get; set; } = Task.CompletedTask;
+
     /// <summary>For so long a webhook holds each deletion.</summary>
     public TimeSpan DeletionTakes { get; set; }
 

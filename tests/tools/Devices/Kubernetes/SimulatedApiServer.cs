@@ -20,6 +20,8 @@ public sealed class SimulatedApiServer : IAsyncDisposable
     private readonly Dictionary<string, string> _others = [];
     private readonly TestAuthority _authority = new();
     private readonly X509Certificate2 _certificate;
+    private readonly TaskCompletionSource<string> _watched = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<string> _event = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SmallHttpServer? _server;
 
     private SimulatedApiServer()
@@ -69,6 +71,12 @@ public sealed class SimulatedApiServer : IAsyncDisposable
             }
         }
     }
+
+    /// <summary>The query of the first watch.</summary>
+    public Task<string> Watched => _watched.Task;
+
+    /// <summary>Answers all watches with this one event.</summary>
+    public void Notify(string json) => _event.SetResult(json);
 
     /// <summary>Starts one without any objects.</summary>
     public static async Task<SimulatedApiServer> StartAsync()
@@ -146,6 +154,14 @@ public sealed class SimulatedApiServer : IAsyncDisposable
     {
         using var reader = new StreamReader(http.Request.Body);
         var text = await reader.ReadToEndAsync();
+        if (http.Request.Query["watch"] == "true")
+        {
+            _watched.TrySetResult(http.Request.QueryString.ToString());
+            await http.Response.WriteAsync($"{await _event.Task.WaitAsync(http.RequestAborted)}\n");
+            return;
+        }
+
+        await Faults.AnswersAfter.WaitAsync(http.RequestAborted);
         if (HttpMethods.IsDelete(http.Request.Method))
         {
             await Task.Delay(Faults.DeletionTakes, http.RequestAborted);
