@@ -10,6 +10,9 @@ mode: statefulset
 workers:                      # only for mode workers
   fenceNotReadyAfter: ""      # e.g. 5m: also fence a Node that stays NotReady for so long while its daemon runs
   fencers: []                 # four or more Nodes that alone get fencing.secretName and the rights to release pods
+  # Both are fixed at install. Change them to run beside another installation, or beside the package.
+  ports: { peer: 7100, api: 7200, locks: 7300 }
+  runFolder: /run             # or a folder in it; holds the worker's lockd/, cluster/, cluster-admin/ and cluster-fencer/
   lockd:
     args: []                  # more options, e.g. [--allow-space, "jobs-*"] (docs/reference/lockd.md)
     resources:

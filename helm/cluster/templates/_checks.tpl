@@ -29,7 +29,8 @@
 {{- fail "mode can't go from workers to statefulset: it is fixed at install. Set mode: workers, or uninstall first" -}}
 {{- end -}}
 {{- $workers := default dict .Values.workers -}}
-{{- if or $workers.fenceNotReadyAfter $workers.fencers ($workers.lockd).args (compact (values (default dict $workers.issuer))) -}}
+{{- $moved := ne (include "cluster.host" .) (include "cluster.host" (dict "Values" (dict "mode" "workers" "workers" $workers))) -}}
+{{- if or $moved $workers.fenceNotReadyAfter $workers.fencers ($workers.lockd).args (compact (values (default dict $workers.issuer))) -}}
 {{- fail "the values under workers have no effect in mode statefulset; set mode: workers, or leave them out" -}}
 {{- end -}}
 {{- if and $old $old.data (ne (len $old.data) (int .Values.replicas)) -}}

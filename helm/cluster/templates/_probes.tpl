@@ -3,10 +3,11 @@
 {{- $scheme := include "cluster.scheme" . | upper -}}
 {{- $live := default dict .Values.livenessProbe -}}
 {{- $ready := default dict .Values.readinessProbe -}}
+{{- $host := include "cluster.host" . | fromJson -}}
 ports:
-  - { name: peer, containerPort: 7100, protocol: TCP }
-  - { name: pulse, containerPort: 7100, protocol: UDP }
-  - { name: api, containerPort: 7200, protocol: TCP }
+  - { name: peer, containerPort: {{ $host.peer }}, protocol: TCP }
+  - { name: pulse, containerPort: {{ $host.peer }}, protocol: UDP }
+  - { name: api, containerPort: {{ $host.api }}, protocol: TCP }
 # A long log takes its time to be read. Sidecars wait for this, so it asks for no quorum.
 startupProbe:
   httpGet: { path: /healthz/live, port: api, scheme: {{ $scheme }} }

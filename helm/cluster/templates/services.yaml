@@ -1,4 +1,5 @@
 {{- /* Ports of the daemon go by number, in the network policy too: names are not everywhere looked for among init containers, of which it may be one. */ -}}
+{{- $host := include "cluster.host" . | fromJson -}}
 # The pods' own names. A daemon is not ready before it has found the others, so names must be there before that.
 apiVersion: v1
 kind: Service
@@ -15,9 +16,9 @@ spec:
   selector:
     {{- include "cluster.selectorLabels" . | nindent 4 }}
   ports:
-    - { name: peer, port: 7100, targetPort: 7100, protocol: TCP }
-    - { name: pulse, port: 7100, targetPort: 7100, protocol: UDP }
-    - { name: api, port: 7200, targetPort: 7200, protocol: TCP }
+    - { name: peer, port: {{ $host.peer }}, targetPort: {{ $host.peer }}, protocol: TCP }
+    - { name: pulse, port: {{ $host.peer }}, targetPort: {{ $host.peer }}, protocol: UDP }
+    - { name: api, port: {{ $host.api }}, targetPort: {{ $host.api }}, protocol: TCP }
 ---
 # Any daemon that holds a lease, for clusterctl and other clients of the API.
 apiVersion: v1
@@ -31,4 +32,4 @@ spec:
   selector:
     {{- include "cluster.selectorLabels" . | nindent 4 }}
   ports:
-    - { name: api, port: 7200, targetPort: 7200, protocol: TCP }
+    - { name: api, port: {{ $host.api }}, targetPort: {{ $host.api }}, protocol: TCP }

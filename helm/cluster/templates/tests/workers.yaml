@@ -1,4 +1,5 @@
 {{- if include "cluster.workers" . }}
+{{- $host := include "cluster.host" . | fromJson }}
 # 'helm test' asks a worker whether the cluster has a quorum.
 apiVersion: v1
 kind: Pod
@@ -33,5 +34,5 @@ spec:
       volumeMounts:
         - { name: admin, mountPath: /run/cluster-admin, readOnly: true }
   volumes:
-    - { name: admin, hostPath: { path: /run/cluster-admin, type: Directory } }
+    - { name: admin, hostPath: { path: {{ $host.runFolder }}/cluster-admin, type: Directory } }
 {{- end }}

@@ -9,6 +9,17 @@
 {{- if and $installed (ne $installed (include "cluster.id" .)) -}}
 {{- fail (printf "clusterName can't go from %s to %s: it is in the workers' certificates" $installed (include "cluster.id" .)) -}}
 {{- end -}}
+{{- $host := include "cluster.host" . | fromJson -}}
+{{- $standard := include "cluster.host" (dict "Values" dict) -}}
+{{- range $key, $was := ternary dict (dig "metadata" "annotations" "cluster.internal/host" $standard $old | fromJson) (empty $old) -}}
+{{- if ne $was (get $host $key) -}}
+{{- $value := ternary $key (print "ports." $key) (eq $key "runFolder") -}}
+{{- fail (printf "workers.%s can't go from %s to %s: it is fixed at install" $value $was (get $host $key)) -}}
+{{- end -}}
+{{- end -}}
+{{- if ne (list $host.peer $host.api $host.locks (default 10250 .Values.kubeletPort | int | toString) | uniq | len) 4 -}}
+{{- fail "workers.ports must differ from each other and from kubeletPort" -}}
+{{- end -}}
 {{- if semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version -}}
 {{- fail "mode workers needs Kubernetes 1.30 or later, whose tokens name a pod's Node" -}}
 {{- end -}}

@@ -1,15 +1,16 @@
 {{- define "cluster.workers.notes" -}}
 {{- $exec := printf "kubectl -n %s exec daemonset/%s --" .Release.Namespace (include "cluster.fullname" .) -}}
+{{- $host := include "cluster.host" . | fromJson -}}
 Cluster {{ include "cluster.id" . }} runs on every Node{{ if .Values.nodeSelector }} of nodeSelector{{ end }}.
 A pod is ready whether or not its fence device works, so check that each worker can be fenced:
 
   {{ $exec }} clusterctl readiness
   {{ $exec }} clusterctl status
 
-Pods lock by mounting the worker's /run/lockd; see docs/operating/kubernetes-workers.md.
+Pods lock by mounting the worker's {{ $host.runFolder }}/lockd; see docs/operating/kubernetes-workers.md.
 {{- if ne (include "cluster.anonymous" .) "none" }}
 
-WARNING: any host or pod that reaches port 7200 of a worker can
+WARNING: any host or pod that reaches port {{ $host.api }} of a worker can
 {{- ternary " read the cluster's state" " fence nodes" (eq .Values.api.anonymous "viewer") }} without an access token.
 {{- end }}
 {{- $targets := list }}

@@ -22,6 +22,20 @@ kubernetes: {
 /var/lib/cluster-{{ .Release.Namespace }}-{{ include "cluster.fullname" . }}
 {{- end -}}
 
+{{/*
+What an installation takes of each worker, as JSON: its ports, and the folder of its sockets. Pods of the other mode have their
+own network. The defaults are also for values that --reuse-values keeps from an older chart.
+*/}}
+{{- define "cluster.host" -}}
+{{- $given := ternary (default dict .Values.workers) dict (not (empty (include "cluster.workers" .))) -}}
+{{- $ports := default dict $given.ports -}}
+{{- $host := dict "runFolder" (default "/run" $given.runFolder) -}}
+{{- range $name, $port := dict "peer" 7100 "api" 7200 "locks" 7300 -}}
+{{- $_ := set $host $name (get $ports $name | default $port | int | toString) -}}
+{{- end -}}
+{{- toJson $host -}}
+{{- end -}}
+
 {{/* The options by which 'clusterctl kubernetes' finds the release. */}}
 {{- define "cluster.workers.release" -}}
 --name, {{ include "cluster.fullname" . | quote }}, --namespace, {{ quote .Release.Namespace }}

@@ -6,6 +6,7 @@
 {{- $account := "{ name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }" }}
 {{- $fencers := (.Values.workers).fencers }}
 {{- $secrets := dict "secrets" (or $fencers .Values.fencing.secretName) "archive" .Values.archive.secretName }}
+{{- $host := include "cluster.host" . | fromJson }}
 {{- $lockd := default dict (.Values.workers).lockd }}
 apiVersion: v1
 kind: ConfigMap
@@ -14,6 +15,8 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "daemon") | nindent 4 }}
+  annotations:
+    cluster.internal/host: {{ toJson $host | quote }}
 data:
   clusterd.yaml: |
     {{- $config | nindent 4 }}
@@ -69,7 +72,9 @@ spec:
         - name: enroll
           {{- include "cluster.workers.container" (list .) | nindent 10 }}
           command: [clusterctl, kubernetes, enroll]
-          args: [{{ $worker }}, --node, $(NODE_NAME), --address, $(HOST_IP), --common, /etc/cluster/common/clusterd.yaml]
+          args: [{{ $worker }}, --node, $(NODE_NAME), --address, $(HOST_IP), --common, /etc/cluster/common/clusterd.yaml
+            {{- if ne $host.peer "7100" }}, --peer-port, {{ quote $host.peer }}{{ end }}
+            {{- if ne $host.api "7200" }}, --api-port, {{ quote $host.api }}{{ end }}]
           env:
             - { name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
             - { name: HOST_IP, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }
@@ -115,14 +120,14 @@ spec:
             - --grpc-socket=/run/lockd/grpc.sock
             - --stop-socket=/run/lockd/stop.sock
             - --socket-mode=666
-            - --listen={{ ternary "[::]" "0.0.0.0" .Values.api.ipv6 }}:7300
+            - --listen={{ ternary "[::]" "0.0.0.0" .Values.api.ipv6 }}:{{ $host.locks }}
             - --replay-window=600
             - --stay
             {{- range $lockd.args }}
             - {{ ternary . (toJson .) (kindIs "string" .) | quote }}
             {{- end }}
           ports:
-            - { name: locks, containerPort: 7300, protocol: TCP }
+            - { name: locks, containerPort: {{ $host.locks }}, protocol: TCP }
           resources: {{ toJson $lockd.resources }}
           volumeMounts:
             - { name: members, mountPath: /run/cluster }
@@ -141,9 +146,9 @@ spec:
             - {{ $account }}
       volumes:
         - { name: data, hostPath: { path: {{ include "cluster.workers.hostFolder" . }}, type: DirectoryOrCreate } }
-        - { name: admin, hostPath: { path: /run/cluster-admin, type: DirectoryOrCreate } }
-        - { name: members, hostPath: { path: /run/cluster, type: DirectoryOrCreate } }
-        - { name: lockd, hostPath: { path: /run/lockd, type: DirectoryOrCreate } }
+        - { name: admin, hostPath: { path: {{ $host.runFolder }}/cluster-admin, type: DirectoryOrCreate } }
+        - { name: members, hostPath: { path: {{ $host.runFolder }}/cluster, type: DirectoryOrCreate } }
+        - { name: lockd, hostPath: { path: {{ $host.runFolder }}/lockd, type: DirectoryOrCreate } }
         - { name: tmp, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
         - { name: config, configMap: { name: {{ $name }} } }
         - name: account
@@ -156,7 +161,7 @@ spec:
         {{- range $volume, $secret := $secrets }}
         {{- if and $fencers (eq $volume "secrets") }}
         # Empty, except on the fencers.
-        - { name: secrets, hostPath: { path: /run/cluster-fencer, type: DirectoryOrCreate } }
+        - { name: secrets, hostPath: { path: {{ $host.runFolder }}/cluster-fencer, type: DirectoryOrCreate } }
         {{- else if $secret }}
         - { name: {{ $volume }}, secret: { secretName: {{ quote $secret }}, defaultMode: 0400 } }
         {{- end }}

@@ -1,5 +1,6 @@
 {{- if and (include "cluster.workers" .) (.Values.workers).fencers }}
 {{- $name := printf "%s-fencer" (include "cluster.fullname" .) }}
+{{- $host := include "cluster.host" . | fromJson }}
 {{- $labels := include "cluster.labels" (dict "root" . "component" "fencer") | fromYaml }}
 {{- $metadata := dict "name" $name "namespace" .Release.Namespace "labels" $labels }}
 {{- $selector := set (include "cluster.selectorLabels" . | fromYaml) "app.kubernetes.io/component" "fencer" }}
@@ -35,7 +36,7 @@ spec:
             - { name: secrets, mountPath: /secrets, readOnly: true }
             - { name: host, mountPath: /host }
       volumes:
-        - { name: host, hostPath: { path: /run/cluster-fencer, type: DirectoryOrCreate } }
+        - { name: host, hostPath: { path: {{ $host.runFolder }}/cluster-fencer, type: DirectoryOrCreate } }
         - name: secrets
           projected:
             defaultMode: 0400

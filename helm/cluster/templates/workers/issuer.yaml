@@ -1,5 +1,6 @@
 {{- if include "cluster.workers" . }}
 {{- $name := include "cluster.fullname" . }}
+{{- $host := include "cluster.host" . | fromJson }}
 {{- $labels := include "cluster.labels" (dict "root" . "component" "issuer") }}
 {{- $selector := set (include "cluster.selectorLabels" . | fromYaml) "app.kubernetes.io/component" "issuer" }}
 {{- $issuer := default dict (.Values.workers).issuer }}
@@ -66,6 +67,7 @@ spec:
         - name: issuer
           {{- include "cluster.workers.container" (list .) | nindent 10 }}
           command: [clusterctl, kubernetes, issuer]
-          args: [{{ include "cluster.workers.release" . }}, --cluster-id, {{ include "cluster.id" . | quote }}]
+          args: [{{ include "cluster.workers.release" . }}, --cluster-id, {{ include "cluster.id" . | quote }}
+            {{- if ne $host.api "7200" }}, --api-port, {{ quote $host.api }}{{ end }}]
           resources: {{ include "cluster.helperResources" (list . "50m" "32Mi") }}
 {{- end }}

@@ -1,0 +1,2 @@
+# refused: set mode: workers
+workers: { ports: { api: 7201 } }

@@ -1,0 +1,3 @@
+# refused: workers.ports must differ
+mode: workers
+workers: { ports: { locks: 7200 } }
