@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Chart.Tests;

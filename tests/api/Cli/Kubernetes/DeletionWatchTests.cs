@@ -1,4 +1,3 @@
-using Cluster.Api.Cli.Kubernetes;
 using Cluster.Api.Cli.Kubernetes.Workers;
 using Cluster.Api.Server.Tests.Workload;
 using Cluster.Fencing.Kubernetes;
