@@ -17,4 +17,13 @@ public static class NodeLabels
     /// that an operator may go back to must replicate it, and keep it in its snapshots.
     /// </summary>
     public const string UpgradeHold = "upgrade-hold";
+
+    /// <summary>
+    /// Followed by the name of a replicated disk of which the node has the only current copy. A new list of labels keeps such a
+    /// label unless it gives it an empty value, and a node that has one can't be removed.
+    /// </summary>
+    public const string SoleCopyPrefix = "sole-copy/";
+
+    /// <summary>Whether a key has <see cref="SoleCopyPrefix"/>.</summary>
+    public static bool IsSoleCopy(string key) => key.StartsWith(SoleCopyPrefix, StringComparison.Ordinal);
 }

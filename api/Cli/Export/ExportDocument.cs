@@ -21,7 +21,8 @@ internal sealed class ExportDocument
         SettingsKeys.With(new SettingsValues { Timing = new() { ToleranceMs = 0 } }, given);
 
     /// <summary>These labels mark work that is under way. They are not exported, and a file does not remove them.</summary>
-    public static bool IsStateLabel(string key) => key is NodeLabels.UpgradeHold or NodeLabels.Cordoned or NodeLabels.Replacing;
+    public static bool IsStateLabel(string key) =>
+        key is NodeLabels.UpgradeHold or NodeLabels.Cordoned or NodeLabels.Replacing || NodeLabels.IsSoleCopy(key);
 
     public void AddSettings(SettingsValues given) =>
         Root[ExportFile.Settings] = Spelled(JsonSerializer.SerializeToNode(Explicit(given), ApiJson.Default.SettingsValues)!, "");

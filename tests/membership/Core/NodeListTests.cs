@@ -11,6 +11,26 @@ public sealed class NodeListTests
     public NodeListTests() => _driver.AllJoin();
 
     [Fact]
+    public void The_mark_of_a_sole_copy_goes_only_by_an_empty_value()
+    {
+        StateDriver driver = new();
+        driver.AllJoinAtNewestLevel();
+        driver.Leave(3);
+        Label("sole-copy/r0", "now");
+
+        Label("rack", "");
+        Assert.Equal(["rack", "sole-copy/r0"], driver.Node(3).Labels.Keys);
+        Assert.Contains("the only current copy of r0", driver.Remove(3).Detail, StringComparison.Ordinal);
+
+        Label("sole-copy/r0", "");
+        Assert.Empty(driver.Node(3).Labels);
+        Assert.True(driver.Remove(3).Accepted);
+
+        void Label(string key, string value) =>
+            driver.Configure(new() { Node = 3, SetLabels = true, Labels = { new Label { Key = key, Value = value } } });
+    }
+
+    [Fact]
     public void An_added_node_is_absent_until_its_daemon_joins()
     {
         CommandOutcome outcome = _driver.Add(4, addresses: ["10.0.0.4:7001", "10.1.0.4:7001"]);

@@ -147,6 +147,15 @@ internal sealed class NodeListChanges(
                         + "or give it fewer votes");
         }
 
+        if (context.FeatureLevel >= FeatureLevels.Rules && node.Labels.Keys.FirstOrDefault(NodeLabels.IsSoleCopy) is { } mark)
+        {
+            string disk = mark[NodeLabels.SoleCopyPrefix.Length..];
+            return context.Refused(
+                OutcomeCode.WrongState,
+                $"{node.Name} can't be removed: it has the only current copy of {disk}. To give that data up, run "
+                    + $"'clusterctl drbd discard {disk}' on another node");
+        }
+
         trust.Forgive(node);
         nodes.Remove(node, remove.Who);
         revocations.Removed(node.Name, remove);

@@ -104,7 +104,9 @@ internal sealed class NodeTable
         node.IsArbiter = change.HasArbiter ? change.Arbiter : node.IsArbiter;
         if (change.SetLabels)
         {
-            node.SetLabels(change.Labels);
+            bool IsMark(Label label) => _context.FeatureLevel >= FeatureLevels.Rules && NodeLabels.IsSoleCopy(label.Key);
+            IEnumerable<Label> all = change.Labels.UnionBy(SavedForms.Labels(node).Where(IsMark), label => label.Key);
+            node.SetLabels([.. all.Where(label => label.Value.Length > 0 || !IsMark(label))]);
         }
 
         if (!before.Equals(SavedForms.Of(node)))
