@@ -31,7 +31,7 @@ public static class ConditionRules
     internal static IEnumerable<ConditionOrder> OrdersOf(ServiceDocument service)
     {
         ServiceSpec spec = service.Definition.Spec;
-        foreach (ConditionSpec condition in spec.Conditions ?? [])
+        foreach (ConditionSpec condition in ConditionsOf(spec))
         {
             yield return new ConditionOrder(service.Name, condition, null);
         }
@@ -54,6 +54,10 @@ public static class ConditionRules
             }
         }
     }
+
+    /// <summary>All that must be met before a start.</summary>
+    internal static ConditionSpec[] ConditionsOf(ServiceSpec spec) =>
+        [.. spec.Conditions ?? [], .. spec.Resources!.Select(DrbdResources.ConditionOf).OfType<ConditionSpec>()];
 
     /// <summary>Equal for two orders that ask the same in the same way.</summary>
     internal static string Identity(ConditionOrder order) =>

@@ -29,7 +29,7 @@ public static class PacemakerAgents
             "mariadb" => "use the agent mysql on a shared disk",
             "galera" or "rabbitmq-cluster" or "rabbitmq-server-ha" or "conntrackd" =>
                 "run it with systemd on every node, and give its address a condition with 'unit'",
-            "drbd" => "use a shared disk, or keep Pacemaker for this cluster",
+            "drbd" => $"run DRBD with systemd on both nodes, and use the agent {DrbdResources.Agent}",
             "Stateful" or "pgsqlms" or "SAPHana" or "SAPHanaController" or "SAPHanaTopology" =>
                 "use the program's own failover, or keep Pacemaker for this cluster",
             "pgsql" when parameter("rep_mode") is not (null or "" or "none") || IsOn(parameter("check_wal_receiver")) =>

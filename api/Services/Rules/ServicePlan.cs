@@ -107,7 +107,7 @@ public static class ServicePlan
         ServiceSpec spec = service.Definition.Spec;
         bool isCertain = candidates.Count == 1 || spec.Prefer?.Contains(candidates[0]) == true;
         return (isCertain ? candidates[0] : $"one of {LargeCluster.Names(candidates)}")
-            + (spec.Conditions is null ? "" : ", or wherever its conditions are met");
+            + (ConditionRules.ConditionsOf(spec) is [] ? "" : ", or wherever its conditions are met");
     }
 
     private static ServiceDocument AsProbed(ServiceList list, ServiceDocument service) => service with
@@ -117,7 +117,7 @@ public static class ServicePlan
             .. from host in list.Hosts
                let known = ServicePlacement.ReportOf(service, host.Name)?.Condition
                    ?? new ServiceCondition { Phase = ServicePhase.Stopped, Revision = 0 }
-               let unmet = service.Definition.Spec.Conditions is null ? null : known.Unmet
+               let unmet = ConditionRules.ConditionsOf(service.Definition.Spec) is [] ? null : known.Unmet
                select new ServiceReportDocument(
                    host.Name, 0, true, known with { Revision = service.Definition.Revision, Unmet = unmet }),
         ],

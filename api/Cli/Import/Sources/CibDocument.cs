@@ -93,6 +93,17 @@ internal sealed class CibDocument
         return _pairs[(owner, kind)] = (bag, doubt);
     }
 
+    /// <summary>Gives an element other children, and forgets the pairs of the former ones.</summary>
+    public void Refill(XElement owner, params XElement[] children)
+    {
+        foreach (XElement child in owner.Elements().Concat(children))
+        {
+            _pairs.Remove((owner, child.Name.LocalName));
+        }
+
+        owner.ReplaceNodes(children);
+    }
+
     private static long Rank(XElement set) => Text(set, "id") == "cib-bootstrap-options" ? long.MaxValue : Score(set);
 
     /// <summary>An element's score; 0 if it has none.</summary>

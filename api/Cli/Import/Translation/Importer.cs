@@ -59,6 +59,7 @@ internal static class Importer
         selfFencing.Finish();
         if (pacemaker.Document is { } cib)
         {
+            DrbdClones.Rewrite(cib, pacemaker, cluster.Notes);
             new ServiceTranslation(cib, pacemaker, cluster, input.CibSecret).Translate();
         }
 

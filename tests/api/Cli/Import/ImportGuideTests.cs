@@ -103,6 +103,31 @@ public sealed class ImportGuideTests
         AssertLeftOut(Tied(resources, "<rsc_colocation rsc='g' with-rsc='a' score='INFINITY'/>"), "ties it");
     }
 
+    [Theory]
+    [InlineData("clone", "<rsc_colocation rsc='a' with-rsc='g' with-rsc-role='Promoted' score='INFINITY'/>"
+        + "<rsc_order first='g' first-action='promote' then='a' then-action='start'/>")]
+    [InlineData("master", "<rsc_colocation score='INFINITY'><resource_set><resource_ref id='a'/></resource_set>"
+        + "<resource_set role='Master'><resource_ref id='g'/></resource_set></rsc_colocation>")]
+    public void The_promoted_role_of_DRBD_becomes_the_first_resource(string kind, string ties)
+    {
+        Imported imported = Tied(Primitive("") + Drbd(kind, primaries: 1), ties);
+
+        Assert.True(imported.Report.Contains(": g, a", StringComparison.Ordinal), imported.Report);
+        Assert.Matches("agent=ocf:clusterd:drbd .*resource=r0", Flat(Services(imported)));
+        imported.AssertNote(NoteKind.ActionNeeded, $"{kind} g", "fence-peer handler");
+    }
+
+    [Fact]
+    public void DRBD_with_two_primaries_or_an_outdated_peer_is_left_out()
+    {
+        const string OnPrimary = "<rsc_colocation rsc='a' with-rsc='g' with-rsc-role='Master' score='INFINITY'/>";
+        const string Fenced = "<rsc_location id='drbd-fence-by-handler-r0-g' rsc='g'><rule role='Master' score='-INFINITY'>"
+            + "<expression attribute='#uname' operation='ne' value='n1'/></rule></rsc_location>";
+
+        Assert.Empty(Tied(Primitive("") + Drbd("clone", primaries: 2), OnPrimary).Result.Services);
+        Assert.Empty(Tied(Primitive("") + Drbd("clone", primaries: 1), OnPrimary + Fenced).Result.Services);
+    }
+
     [Fact]
     public void A_guest_on_a_cluster_file_system_needs_the_mount_and_moves_cold()
     {
@@ -154,6 +179,11 @@ public sealed class ImportGuideTests
 
     private static string Cloned(string agent, string content) =>
         $"<clone id='g'><primitive id='p' class='ocf' provider='heartbeat' type='{agent}'>{content}</primitive></clone>";
+
+    private static string Drbd(string kind, int primaries) =>
+        $"<{kind} id='g'><primitive id='p' class='ocf' provider='linbit' type='drbd'>"
+        + $"{Set("instance_attributes", "drbd_resource", "r0")}</primitive>{Set("meta_attributes", "promotable", "true")}"
+        + $"{Set("meta_attributes", "promoted-max", $"{primaries}")}</{kind}>";
 
     private static string Rule(string options, string content) =>
         $"<rsc_location id='l' rsc='a'><rule {options}>{content}</rule></rsc_location>";

@@ -1,0 +1,26 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>The package's agent for DRBD. A node is a candidate for its service only while it has the current data.</summary>
+public static class DrbdResources
+{
+    public const string Agent = "ocf:clusterd:drbd";
+
+    /// <summary>The parameter that names the DRBD resource.</summary>
+    public const string Parameter = "resource";
+
+    /// <summary>The condition that a resource brings with it; null if it is no DRBD resource.</summary>
+    internal static ConditionSpec? ConditionOf(ResourceSpec resource) =>
+        resource.Agent == Agent && resource.Parameters?.GetValueOrDefault(Parameter) is { } name
+            ? new ConditionSpec
+            {
+                Name = $"{resource.Name}-has-current-data",
+                Check = ["/usr/bin/env", "clusterctl", "drbd", "check", name],
+                EveryMs = 3000,
+                TimeoutMs = 30_000,
+                Fall = 2,
+                Rise = 1,
+            }
+            : null;
+}
