@@ -78,6 +78,9 @@ add_files() {
   ln -s ../lib/clusterd/cluster-dlmd "$tree/usr/sbin/cluster-dlmd"
   install -t "$tree/usr/lib/clusterd" packaging/kernel/dlm-helper packaging/systemd/restart-{after-crash,in-place}
   install -t "$tree/usr/lib/clusterd" packaging/ctdb/ctdb-mutex-helper
+  install -t "$tree/usr/lib/clusterd" packaging/drbd/drbd-fence-peer
+  install -D -t "$tree/usr/lib/ocf/resource.d/clusterd" packaging/drbd/drbd
+  install -D -m 644 packaging/drbd/before-services.conf "$tree/usr/lib/systemd/system/drbd@.service.d/clusterd.conf"
   install -D -m 644 -t "$tree/usr/lib/udev/rules.d" packaging/kernel/*.rules
   CC=${cross:+${cross}gcc} packaging/kernel/libcmap.sh "$tree/usr/lib/clusterd/cmap"
   find "$tree/usr/lib/clusterd/cmap" -type f -exec chmod a-x {} +

@@ -56,6 +56,7 @@ internal static class CommandLine
             new ReadinessCommand(common, console).Build(),
             new QuorumCommand(common, console).Build(),
             new ServiceCommand(common, console).Build(),
+            new Drbd.DrbdCommand(common, console).Build(),
             new GroupsCommand(common, console).Build(),
             new LockCommand(console).Build(),
             new LocksCommand(common, console).Build(),

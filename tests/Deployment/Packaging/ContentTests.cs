@@ -34,7 +34,7 @@ public sealed partial class ContentTests(BuiltPackages packages)
         Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry) && !SampleProject().IsMatch(entry));
         Assert.Equal(
             [
-                "cluster-dlmd", "clusterctl", "clusterd", "cmap", "ctdb-mutex-helper", "dlm-helper", "lockd",
+                "cluster-dlmd", "clusterctl", "clusterd", "cmap", "ctdb-mutex-helper", "dlm-helper", "drbd-fence-peer", "lockd",
                 "restart-after-crash", "restart-in-place",
             ],
             Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));

@@ -21,6 +21,8 @@ internal sealed class Terminal(string endpoint)
     /// <summary>What happens while a question stands.</summary>
     public Action? WhileAsked { get; init; }
 
+    public string? SearchPath { get; init; }
+
     public int Width { get; init; } = 240;
 
     public int Height { get; init; }
@@ -33,7 +35,7 @@ internal sealed class Terminal(string endpoint)
             Interactive,
             Colours,
             Width,
-            name => name == "CLUSTER_ENDPOINT" ? endpoint : null,
+            name => name == "CLUSTER_ENDPOINT" ? endpoint : name == "PATH" ? SearchPath : null,
             Height))
         .WaitAsync(TimeSpan.FromSeconds(60));
 

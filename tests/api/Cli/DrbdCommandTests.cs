@@ -1,0 +1,167 @@
+using Cluster.Api.Server.Tests.Support;
+using Cluster.Membership;
+using Cluster.Tests.Support;
+
+namespace Cluster.Api.Cli.Tests;
+
+/// <summary>The record of the current copy, as n1 keeps it. Scripts stand in for DRBD's tools.</summary>
+public sealed class DrbdCommandTests : IDisposable
+{
+    private const string Mark = "sole-copy/r0";
+
+    private readonly TemporaryFolder _tools = new();
+    private readonly FakeCluster _cluster = new() { FeatureLevel = FeatureLevels.Rules };
+    private string _error = "";
+
+    public DrbdCommandTests()
+    {
+        ExecutableFile.Write(_tools["drbdsetup"], $"#!/bin/sh\ncat '{_tools["events"]}'\n");
+        ExecutableFile.Write(_tools["drbdadm"], $"#!/bin/sh\necho \"$@\" >> '{_tools["orders"]}'\n");
+    }
+
+    private string[] Marked => [.. _cluster.Nodes.Where(node => node.Labels.ContainsKey(Mark)).Select(node => node.Name)];
+
+    public void Dispose() => _tools.Dispose();
+
+    [Theory]
+    [InlineData("Secondary", "UpToDate", "UpToDate", 0, false)]
+    [InlineData("Secondary", "UpToDate", "DUnknown", 0, false)]
+    [InlineData("Secondary", "Consistent", "DUnknown", 1, false)]
+    [InlineData("Secondary", "Inconsistent", "UpToDate", 1, false)]
+    [InlineData("Primary", "Diskless", "UpToDate", 1, false)]
+    [InlineData("Primary", "UpToDate", "Diskless", 0, true)]
+    [InlineData("Primary", "UpToDate", "Outdated", 0, true)]
+    public async Task A_check_needs_an_up_to_date_disk_and_marks_a_lone_primary(
+        string role, string disk, string peerDisk, int code, bool isMarked)
+    {
+        Show(role, disk, peerDisk);
+
+        Assert.Equal(code, await RunAsync("check"));
+        Assert.Equal(isMarked ? ["n1"] : [], Marked);
+    }
+
+    [Fact]
+    public async Task The_mark_stays_until_the_peer_is_up_to_date()
+    {
+        Show("Primary", "UpToDate", "DUnknown", suspended: "fencing");
+        Assert.Equal(0, await RunAsync("fence-peer"));
+
+        Show("Secondary", "UpToDate", "Inconsistent");
+        Assert.Equal(0, await RunAsync("check"));
+        Assert.Equal(["n1"], Marked);
+
+        Show("Secondary", "UpToDate", "UpToDate");
+        Assert.Equal(0, await RunAsync("check"));
+        Assert.Empty(Marked);
+    }
+
+    [Fact]
+    public async Task Each_call_of_the_handler_changes_the_mark_so_that_an_earlier_removal_fails()
+    {
+        Show("Primary", "UpToDate", "DUnknown", suspended: "fencing");
+        await RunAsync("fence-peer");
+        string first = _cluster.Nodes[0].Labels[Mark];
+
+        await RunAsync("fence-peer");
+
+        Assert.NotEqual(first, _cluster.Nodes[0].Labels[Mark]);
+    }
+
+    [Fact]
+    public async Task A_stale_secondary_is_promoted_only_after_an_operator_has_given_the_newer_data_up()
+    {
+        Show("Secondary", "UpToDate", "DUnknown");
+        MarkSecondNode();
+
+        Assert.Equal(1, await RunAsync("check"));
+        Assert.Contains("n2 has written to r0 without this node", _error, StringComparison.Ordinal);
+        Assert.Equal(1, await RunAsync("fence-peer"));
+        Assert.Equal(["n2"], Marked);
+
+        Assert.Equal(0, await RunAsync("discard", "--yes", "--who", "ada"));
+        Assert.Equal(0, await RunAsync("fence-peer"));
+        Assert.Equal(["n1"], Marked);
+    }
+
+    [Fact]
+    public async Task Of_two_claims_at_once_the_later_is_withdrawn()
+    {
+        Show("Secondary", "UpToDate", "DUnknown");
+        _cluster.OnSubmit = (command, cancellation) =>
+        {
+            _cluster.OnSubmit = null;
+            MarkSecondNode();
+            return _cluster.SubmitAsync(command, cancellation);
+        };
+
+        Assert.Equal(1, await RunAsync("fence-peer"));
+        Assert.Equal(["n2"], Marked);
+    }
+
+    [Fact]
+    public async Task A_frozen_primary_waits_for_the_record()
+    {
+        Show("Primary", "UpToDate", "DUnknown", suspended: "fencing");
+        _cluster.OnSubmit = (_, _) =>
+        {
+            _cluster.OnSubmit = null;
+            return Task.FromResult(new CommandOutcome(OutcomeCode.Conflict, 0, 0, "not now"));
+        };
+
+        Assert.Equal(0, await RunAsync("fence-peer"));
+        Assert.Equal(["n1"], Marked);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Writes_that_no_handler_has_thawed_go_on_only_with_the_mark(bool isStale)
+    {
+        Show("Primary", "UpToDate", "DUnknown", suspended: "fencing");
+        if (isStale)
+        {
+            MarkSecondNode();
+        }
+
+        await RunAsync("check");
+
+        Assert.Equal([isStale ? "n2" : "n1"], Marked);
+        Assert.Equal(!isStale, File.Exists(_tools["orders"]) && File.ReadAllText(_tools["orders"]) == "resume-io r0\n");
+    }
+
+    [Theory]
+    [InlineData("Primary", 0)]
+    [InlineData("Secondary", 3)]
+    public async Task Without_the_daemon_only_a_primary_passes_its_check(string role, int code)
+    {
+        Show(role, "UpToDate", "UpToDate");
+        var terminal = new Terminal($"unix:{_tools["none.sock"]}") { SearchPath = _tools.Path };
+
+        Assert.Equal(code, await terminal.RunAsync("drbd", "check", "r0"));
+    }
+
+    private void MarkSecondNode() =>
+        _cluster.Nodes[1] = _cluster.Nodes[1] with { Labels = new Dictionary<string, string> { [Mark] = "earlier" } };
+
+    private void Show(string role, string disk, string peerDisk, string suspended = "no")
+    {
+        string connection = peerDisk is "DUnknown" or "Outdated" ? "Connecting" : "Connected";
+        File.WriteAllText(_tools["events"], $"""
+            exists resource name:r0 role:{role} suspended:{suspended}
+            exists connection name:r0 conn-name:peer connection:{connection} role:Unknown
+            exists device name:r0 volume:0 minor:0 disk:{disk}
+            exists peer-device name:r0 conn-name:peer volume:0 replication:Off peer-disk:{peerDisk} resync-suspended:no
+            exists -
+
+            """);
+    }
+
+    private async Task<int> RunAsync(string verb, params string[] options)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(_cluster);
+        var terminal = new Terminal(api.Address.ToString()) { SearchPath = _tools.Path };
+        int code = await terminal.RunAsync(["drbd", verb, "r0", .. options]);
+        _error = terminal.Error;
+        return code;
+    }
+}
