@@ -23,7 +23,14 @@ internal sealed class ServerCluster(ServerRoom room)
     public Server N3 => room.Servers[2];
 
     /// <summary>Installs the package on servers that were just switched on, and waits until the cluster is healthy.</summary>
-    public async Task InstallAsync(string package)
+    public Task InstallAsync(string package) => FollowGuideAsync(package, commands => commands);
+
+    /// <summary>The same for a room of two servers, in two-node mode.</summary>
+    public Task InstallPairAsync(string package) => FollowGuideAsync(package, commands => commands
+        .With(" n3=10.0.0.3", " --set quorum.twoNode=true").With(" n3=10.0.1.3", "").With(" n2 n3;", " n2;")
+        .With("attemptDeadline=90s", "attemptDeadline=20s"));
+
+    private async Task FollowGuideAsync(string package, Func<string, string> adapt)
     {
         await room.RunAsync($"""
             dpkg-deb --raw-extract '{package}' package && ln -s package/usr usr
@@ -31,8 +38,8 @@ internal sealed class ServerCluster(ServerRoom room)
             """);
         string file = await PackAsync("");
         await Task.WhenAll(room.Servers.Select(server => AddPackageAsync(server, file)));
-        string output = await room.RunAsync(ManualPage.Commands("docs/operating/install.md")[0]
-            .With("--ipmi-user", $"{Timing} --ipmi-password-file password --ipmi-user"));
+        string output = await room.RunAsync(adapt(ManualPage.Commands("docs/operating/install.md")[0]
+            .With("--ipmi-user", $"{Timing} --ipmi-password-file password --ipmi-user")));
         Assert.Contains("Every running node with a device can be fenced", output, StringComparison.Ordinal);
         await HealthyAsync();
     }

@@ -46,13 +46,13 @@ public sealed class SharedServers(DebianPackage package) : IAsyncDisposable
     private async Task<ServerCluster> InstallAsync()
     {
         ServerRoom.Require(Image);
-        string file = await PackageAsync();
+        string file = await PackageAsync(package);
         _cluster = new(await ServerRoom.StartAsync(3, image: Image));
         await _cluster.InstallAsync(file);
         return _cluster;
     }
 
-    private async Task<string> PackageAsync()
+    internal static async Task<string> PackageAsync(DebianPackage package)
     {
         if (Environment.GetEnvironmentVariable("CLUSTER_SERVER_PACKAGE") is { Length: > 0 } file)
         {

@@ -13,6 +13,8 @@ installed=systemd-sysv,udev,dbus,kmod,openssh-server,procps,lvm2,python3
 installed+=,resource-agents,postgresql-15,e2fsprogs,iproute2,psmisc,nfs-kernel-server
 # For SCSI reservations. Their test starts the daemons.
 installed+=,open-iscsi,multipath-tools,sg3-utils
+# For DRBD. Its test loads the module.
+installed+=,drbd-utils
 offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6 resource-agents haproxy nginx)
 suite=bookworm kernel=6.1 image=server
 if [ "${2:-}" = 13 ]; then
@@ -71,7 +73,7 @@ configure() {
     ln -s /dev/null "$root/etc/systemd/system/$unit"
   done
   rm -f "$root"/etc/systemd/system/*.wants/{logd,postgresql}.service
-  rm -f "$root"/{etc/systemd/system/*.wants,usr/lib/modules-load.d}/{*iscsi*,multipath*,nfs-*,rpcbind*}
+  rm -f "$root"/{etc/systemd/system/*.wants,usr/lib/modules-load.d}/{*iscsi*,multipath*,nfs-*,rpcbind*,drbd*}
   rm -f "$root/usr/lib/systemd/system-generators/postgresql-generator"
 }
 

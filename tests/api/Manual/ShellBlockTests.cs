@@ -33,6 +33,7 @@ public sealed class ShellBlockTests
         ["FileSystemPageTests"] = "operating/file-systems:7",
         ["ServiceTests"] = "operating/services:3 operating/shutdown:2",
         ["RecipeTests"] = "operating/recipes:5",
+        ["DrbdTests"] = "operating/drbd:3",
         ["CookBookTests"] = "fencing/cookbook:12",
     };
 

@@ -20,7 +20,7 @@ tools=(bash dash coreutils util-linux mount procps grep sed findutils diffutils 
 boot_modules=(virtio_pci virtio_blk virtio_net virtio_console 9pnet_virtio 9p crypto-crc32c ext4 overlay configfs dlm)
 module_folders=(fs/{dlm,gfs2,ocfs2,configfs,quota,ext4,jbd2,'mbcache.*',overlayfs,9p,netfs,fscache} net/{9p,core}
   net/{sctp,'ipv4/udp_tunnel.*','ipv6/ip6_udp_tunnel.*'} fs/{nfs,nfsd,nfs_common,lockd} net/{sunrpc,dns_resolver}
-  block drivers/target drivers/scsi/{'scsi_*','sd_mod.*','sg.*','iscsi_tcp.*','libiscsi*',device_handler}
+  block drivers/block/drbd drivers/target drivers/scsi/{'scsi_*','sd_mod.*','sg.*','iscsi_tcp.*','libiscsi*',device_handler}
   drivers/{virtio,md,dax,watchdog,'block/virtio*','char/virtio*','net/virtio*','net/veth.*','net/net_failover*'} crypto lib)
 
 fail() {
