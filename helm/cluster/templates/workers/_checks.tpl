@@ -66,6 +66,9 @@
 {{- if and (.workers).fencers (lt (len .workers.fencers) 4) -}}
 {{- fail "workers.fencers needs at least four Nodes, because three others probe each worker's device" -}}
 {{- end -}}
+{{- if has (.workers).runFolder (list "/run/lockd" "/run/cluster" "/run/cluster-admin" "/run/cluster-fencer") -}}
+{{- fail "workers.runFolder names a folder of the default installation, which pods may mount; choose another name" -}}
+{{- end -}}
 {{- with (.workers).fenceNotReadyAfter -}}
 {{- $_ := include "cluster.milliseconds" (dict "key" "workers.fenceNotReadyAfter" "text" . "minSeconds" 30) -}}
 {{- end -}}

@@ -1,0 +1,3 @@
+# refused: names a folder of the default installation
+mode: workers
+workers: { runFolder: /run/lockd }
