@@ -45,14 +45,19 @@ internal sealed class CrashLoopWatch(MemberPenalties penalties)
         {
             Series series = _next[member.Member.Id] = _series.GetValueOrDefault(member.Member.Id) ?? new Series(member);
             bool works = !member.IsHung && (isStopped || member.Acknowledged == group.Generation);
-            series.Follow(member, standsStill ? TimeSpan.Zero : elapsed, works, now);
+            series.Follow(member, standsStill ? TimeSpan.Zero : elapsed, works ? elapsed : TimeSpan.Zero);
             if (series.Controllers >= MinControllers)
             {
                 (looping, last) = (looping + 1, member);
             }
         }
 
-        // What crashes the controllers of several nodes would not end with one machine (L8).
+        // What crashes the controllers of several nodes would not end with one machine (L8). That time counts against none.
+        foreach (MemberId member in looping > 1 ? [.. group.MemberMap.Keys] : Array.Empty<MemberId>())
+        {
+            _next[member].ForgetTime();
+        }
+
         if (looping == 1 && !standsStill && _next[last!.Member.Id] is var loop
             && loop.Span > penalties.DeadlineOf(group) && loop.Turn.TryTake(penalties, now))
         {
@@ -66,7 +71,7 @@ internal sealed class CrashLoopWatch(MemberPenalties penalties)
     private sealed class Series(GroupMemberRecord first)
     {
         private (int Id, ulong Start) _process = (first.ProcessId, first.ProcessStart);
-        private MonotonicTime? _worksSince;
+        private TimeSpan _worked;
         private TimeSpan _age;
 
         public int Controllers { get; private set; }
@@ -76,17 +81,20 @@ internal sealed class CrashLoopWatch(MemberPenalties penalties)
 
         public PenaltyTurn Turn { get; private set; } = new();
 
-        public void Follow(GroupMemberRecord member, TimeSpan elapsed, bool works, MonotonicTime now)
+        public void ForgetTime() => (_age, Span) = (TimeSpan.Zero, TimeSpan.Zero);
+
+        /// <summary>The generations that other members cause only interrupt a controller's proof that it works.</summary>
+        public void Follow(GroupMemberRecord member, TimeSpan elapsed, TimeSpan worked)
         {
             _age = Controllers > 0 ? _age + elapsed : TimeSpan.Zero;
             if (_process != (member.ProcessId, member.ProcessStart))
             {
-                (_process, _worksSince, Span) = ((member.ProcessId, member.ProcessStart), null, _age);
+                (_process, _worked, Span) = ((member.ProcessId, member.ProcessStart), -worked, _age);
                 Controllers++;
             }
 
-            _worksSince = works ? _worksSince ?? now : null;
-            if (Controllers > 0 && now - _worksSince >= s_proof)
+            _worked = member.IsHung ? TimeSpan.Zero : _worked + worked;
+            if (Controllers > 0 && _worked >= s_proof)
             {
                 (Controllers, Turn) = (0, new PenaltyTurn());
             }

@@ -70,6 +70,28 @@ public sealed class CrashLoopTests
     }
 
     [Fact]
+    public void A_loop_on_several_nodes_costs_nothing_when_they_are_repaired_one_after_the_other()
+    {
+        Begin();
+
+        Restart([2, 3], 50, lifetime: 2);
+        Restart([3], 1, lifetime: 30);
+
+        Assert.Empty(_cuts.Fenced);
+    }
+
+    [Fact]
+    public void A_loop_that_goes_on_is_fenced_when_the_other_has_ended()
+    {
+        Begin();
+
+        Restart([2, 3], 10, lifetime: 2);
+        Restart([3], 60, lifetime: 2);
+
+        Assert.Equal([3U], _cuts.Fenced);
+    }
+
+    [Fact]
     public void The_time_beside_a_suspect_node_does_not_count()
     {
         Begin();
