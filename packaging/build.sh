@@ -88,6 +88,7 @@ add_files() {
   install -D -m 644 packaging/systemd/clusterd.preset "$tree/usr/lib/systemd/system-preset/80-clusterd.preset"
   install -D -m 644 packaging/systemd/clusterd.system.conf "$tree/usr/lib/systemd/system.conf.d/clusterd.conf"
   install -D -m 644 packaging/systemd/clusterd.slice.conf "$tree/usr/lib/systemd/system/system.slice.d/10-clusterd.conf"
+  install -D -m 644 packaging/systemd/clusterd.sleep.conf "$tree/usr/lib/systemd/system/sleep.target.d/10-clusterd.conf"
   cp packaging/systemd/clusterd.sysusers.conf "$tree/usr/lib/sysusers.d/clusterd.conf"
   cp packaging/systemd/clusterd.tmpfiles.conf "$tree/usr/lib/tmpfiles.d/clusterd.conf"
   install -D -m 644 -t "$tree/usr/lib/firewalld/services" packaging/firewalld/*.xml
