@@ -30,11 +30,12 @@ internal static class CommandLine
         var root = new RootCommand(
             "clusterctl: inspect and manage a cluster.\n\n"
             + "Exit codes: 0 success; 1 refused, or the awaited operation did not succeed; 2 usage error; "
-            + "3 the daemon is unreachable; 4 status, doctor, readiness or quorum found a problem.")
+            + "3 the daemon is unreachable; 4 status, doctor, forecast, readiness or quorum found a problem.")
         {
             new StatusCommand(common, console).Build(),
             new WatchCommand(common, console).Build(),
             new DoctorCommand(common, console).Build(),
+            new ForecastCommand(common, console).Build(),
             new Reports.ReportCommand(common, console).Build(),
             new InitCommand(common, console).Build(),
             new ShareCommand(common, console).Build(),

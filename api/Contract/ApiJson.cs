@@ -28,6 +28,7 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(FenceProbeDocument))]
 [JsonSerializable(typeof(FenceTargetListDocument))]
 [JsonSerializable(typeof(FencePlanDocument))]
+[JsonSerializable(typeof(ForecastDocument))]
 [JsonSerializable(typeof(FenceDrillRequest))]
 [JsonSerializable(typeof(FenceDrillDocument))]
 [JsonSerializable(typeof(FenceOverrideRequest))]

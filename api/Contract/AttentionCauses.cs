@@ -180,6 +180,9 @@ public static class AttentionCauses
     /// <summary>A daemon could not start with its changed configuration, and runs with the former one.</summary>
     public const string ReloadFailed = "reload-failed";
 
+    /// <summary>A maintenance keeps a service, or one of two nodes, from failing over.</summary>
+    public const string NoFailover = "no-failover";
+
     /// <summary>All that this release reports.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
@@ -190,6 +193,6 @@ public static class AttentionCauses
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending, LinkMtu, LinkFlapping, LockdMissing, UserShare,
         LostLockHeld, ArchiveFailed, HookFailed, TelemetryFailed, ApiNotListening, ReloadFailed,
         ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised, ServiceUnmet, ServiceUnmanaged, ServiceDegraded,
-        DiskFull,
+        DiskFull, NoFailover,
     ];
 }

@@ -63,23 +63,6 @@ public static class QuorumQuestion
         VotersWanted = (int?)cluster.Quorum.Policy?.VotersWanted,
     };
 
-    /// <summary>The voters whose failure would cost the quorum now, beside the votes that are missing already.</summary>
-    public static string[] LastVoters(ClusterDocument cluster)
-    {
-        QuorumDocument quorum = cluster.Quorum;
-        ILookup<bool, string> counts = cluster.Nodes.Where(node => node.Voting).ToLookup(
-            node => node is { State: NodeState.Up, Suspect: null }
-                && quorum.NotHeard?.Contains(node.Name) != true && !quorum.VotersWithoutLog.Contains(node.Name),
-            node => node.Name);
-        if (!counts[true].Any())
-        {
-            return [];
-        }
-
-        var simulator = new QuorumSimulator(DesignOf(AboutVoters(cluster), cluster));
-        return [.. counts[true].Where(name => simulator.FailAtOnce([.. counts[false], name]).Verdict == QuorumVerdict.NoQuorum)];
-    }
-
     private static QuorumDesign DesignOf(QuorumSimulationRequest request, ClusterDocument? cluster) => new()
     {
         Nodes = request.Nodes is { } given ? [.. given.Select(Node)]

@@ -8,7 +8,7 @@ internal static class Diagnosis
     private static readonly Check[] All =
     [
         new("cluster", StateCheck.Fine, false, _ => []),
-        new("votes", VotesCheck.Fine, false, VotesCheck.Run) { NeedsQuorum = true },
+        new("votes", VotesCheck.Fine, false, found => VotesCheck.Run(found).Concat(ForecastCheck.Run(found))) { NeedsQuorum = true },
         new("lease", _ => "every node has quorum and a lease, and renews it in time", true, LeaseCheck.Run),
         new("tolerance", ToleranceCheck.Fine, false, ToleranceCheck.Run) { NeedsQuorum = true },
         new("links", LinksCheck.Fine, true, found => LinksCheck.Run(found).Concat(MountsCheck.Run(found))) { NeedsQuorum = true },

@@ -14,6 +14,9 @@ internal sealed record Examination
     /// <summary>What the cluster survives.</summary>
     public required QuorumSimulationDocument Simulation { get; init; }
 
+    /// <summary>What a failure would lead to now; null from a daemon before 0.10.0.</summary>
+    public ForecastDocument? Forecast { get; init; }
+
     /// <summary>How long a lease lasts.</summary>
     public required TimeSpan Lease { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization.Metadata;
 using Cluster.Api.Cli.History;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
@@ -53,6 +54,8 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
             Reports = [first, .. answers.Select(each => each.Report).OfType<NodeReport>()],
             Silent = others.Zip(answers).Where(each => each.Second.Report is null).ToDictionary(each => each.First.Name, each => each.Second.Why),
             Simulation = simulation,
+            Forecast = await IfServedAsync(api, "/v1/forecast", ApiJson.Default.ForecastDocument, cancellation)
+                .ConfigureAwait(false),
             Lease = settings.Values.Timing?.LeaseMs is { } lease ? TimeSpan.FromMilliseconds(lease) : DefaultLease,
             SetAsideSince = first.Cluster.Nodes.Any(node => node.Maintenance || node.Draining)
                 ? SetAside.Since((await HistoryReader.ReadAsync(api, new HistoryFilter { Kind = "node" }, NodeEvents, cancellation).ConfigureAwait(false)).Entries)
@@ -74,7 +77,8 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
         (LinkList links, _) =
             await client.GetAsync($"/v1/links{peer}", ApiJson.Default.LinkList, cancellation).ConfigureAwait(false);
         (SettingsDocument settings, _) = await client.GetAsync("/v1/settings", ApiJson.Default.SettingsDocument, cancellation).ConfigureAwait(false);
-        WarningList? warnings = await WarningsAsync(client, cancellation).ConfigureAwait(false);
+        WarningList? warnings =
+            await IfServedAsync(client, "/v1/warnings", ApiJson.Default.WarningList, cancellation).ConfigureAwait(false);
         string metrics = isBrief && warnings is not null
             ? ""
             : await client.GetTextAsync("/metrics", cancellation).ConfigureAwait(false);
@@ -86,17 +90,17 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
         };
     }
 
-    private static async Task<WarningList?> WarningsAsync(ApiClient client, CancellationToken cancellation)
+    private static async Task<T?> IfServedAsync<T>(
+        ApiClient client, string path, JsonTypeInfo<T> type, CancellationToken cancellation)
+        where T : class
     {
         try
         {
-            (WarningList list, _) =
-                await client.GetAsync("/v1/warnings", ApiJson.Default.WarningList, cancellation).ConfigureAwait(false);
-            return list;
+            return (await client.GetAsync(path, type, cancellation).ConfigureAwait(false)).Document;
         }
         catch (CliException error) when (error.Code == ExitCode.Refused)
         {
-            // A daemon of 0.7.0 or earlier has no such route.
+            // The daemon is older than the route.
             return null;
         }
     }

@@ -25,7 +25,7 @@ internal static class Judgements
             or AttentionCauses.NotHeard or AttentionCauses.CutOff or AttentionCauses.LinkMtu or AttentionCauses.LinkFlapping
             or WarningCauses.NameLookup or WarningCauses.RoundTrip => "links",
         AttentionCauses.NoFenceDevice or AttentionCauses.FenceNotProbed or AttentionCauses.FenceDegraded
-            or AttentionCauses.FenceNotReady or WarningCauses.DeviceName => "fencing",
+            or AttentionCauses.FenceNotReady or AttentionCauses.NoFailover or WarningCauses.DeviceName => "fencing",
         WarningCauses.LateRenewals => "lease",
         AttentionCauses.ClockRate or WarningCauses.Paused or WarningCauses.NoRealtime => "clock",
         WarningCauses.MemoryNotLocked => "clock",

@@ -14,7 +14,7 @@ internal sealed class GroupedHelp(CliConsole console) : SynchronousCommandLineAc
 
     private static readonly (string Heading, string Names)[] s_groups =
     [
-        ("Commands to see what is going on", "status watch doctor quorum links events history report"),
+        ("Commands to see what is going on", "status watch doctor forecast quorum links events history report"),
         ("Commands for services and locks", "service drbd lock locks groups purge-orphans"),
         ("Commands for planned work", "drain maintenance leave shutdown upgrade"),
         ("Commands for fencing", "readiness fence unfence confirm device topology disk"),

@@ -89,6 +89,10 @@ internal interface ICluster : IClusterHistory
     /// <summary>What would be done to a node if it were fenced now; null when there is none of that name.</summary>
     Task<FencePlanDocument?> PlanFenceAsync(string node, Protocol.FenceKind kind, CancellationToken cancellation);
 
+    /// <summary>What would happen if a node failed, now or after planned work.</summary>
+    /// <exception cref="Http.ProblemException">The state would refuse that work.</exception>
+    Task<ForecastDocument> ForecastAsync(ForecastQuestion question, CancellationToken cancellation);
+
     /// <summary>The whole replicated state as this node knows it, as a snapshot of the log holds it.</summary>
     Task<StateCopy> CopyStateAsync(CancellationToken cancellation);
 

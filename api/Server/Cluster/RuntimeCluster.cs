@@ -304,11 +304,26 @@ internal sealed partial class RuntimeCluster(
         await RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
         NodeDocument? judged = (await ReadAsync(cancellation).ConfigureAwait(false)).Nodes.FirstOrDefault(each => each.Name == node);
         FencePlanDocument? plan = await OnLoopAsync(
-            (own, state, _) => FencingProjection.Plan(
-                own, state, node, kind, (target, level) => [.. fencing.FileDevices.For(target, level).Select(device => device.Name)], policy),
+            (own, state, now) => FencingProjection.Plan(state, FactsOf(own, now), node, kind),
             cancellation).ConfigureAwait(false);
         return plan is null || judged is null ? plan : plan with { Readiness = judged.Readiness, Because = judged.ReadinessBecause };
     }
+
+    /// <inheritdoc/>
+    public async Task<ForecastDocument> ForecastAsync(ForecastQuestion question, CancellationToken cancellation) =>
+        (await OnLoopAsync(
+            (node, state, now) => ForecastProjection.Copy(state, projection.Services(node, state), FactsOf(node, now), question),
+            cancellation).ConfigureAwait(false))();
+
+    private ForecastFacts FactsOf(ClusterNode node, MonotonicTime now) => ForecastFacts.Of(node, self, policy, now) with
+    {
+        FileDevices = target =>
+        [
+            .. from level in fencing.FileDevices.Levels(target)
+               from device in fencing.FileDevices.For(target, level)
+               select new FileDevice(level, device.Name, device.Agent),
+        ],
+    };
 
     /// <inheritdoc/>
     public async Task<string> InspectAsync(uint node, ulong member, string question, CancellationToken cancellation)

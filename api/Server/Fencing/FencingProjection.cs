@@ -10,19 +10,19 @@ namespace Cluster.Api.Server.Fencing;
 internal static class FencingProjection
 {
     /// <summary>What would be done to a node; null when there is none of that name.</summary>
-    public static FencePlanDocument? Plan(
-        ClusterNode node, ClusterState state, string name, FenceKind kind, Func<string, int, IReadOnlyList<string>> devicesOfFile, FencePolicy file)
+    public static FencePlanDocument? Plan(ClusterState state, ForecastFacts facts, string name, FenceKind kind)
     {
         if (state.Nodes.FirstOrDefault(record => record.Name == name) is not { } target)
         {
             return null;
         }
 
-        ClusterSettings settings = node.Settings with { Fencing = node.Settings.Fencing with { Levels = file.Levels } };
-        FencePlan plan = new FencePlanner(state, settings, node.Log.Status.Leader).Plan(target, kind);
+        FencePlan plan = new FencePlanner(state, facts.Settings, facts.Leader).Plan(target, kind);
         TargetReadiness readiness = state.ReadinessOf(target.Id);
-        FailoverObstacle? obstacle = kind == FenceKind.On ? null : new FailoverForecast(state, settings).ObstacleOf(target);
-        bool needsOrder = obstacle?.Kind is FailoverObstacle.Votes or FailoverObstacle.TwoNode;
+        FailoverForecast forecast = facts.On(state);
+        FailoverObstacle? obstacle = kind == FenceKind.On ? null : forecast.ObstacleOf(target);
+        FailureForecast? hang =
+            kind != FenceKind.On && target.State == NodeLifeState.Up ? forecast.Of(target, NodeFailure.Hang) : null;
         return new FencePlanDocument
         {
             Node = target.Name,
@@ -35,9 +35,8 @@ internal static class FencingProjection
             Standoff = plan.Standoff is not { } alone ? null : new FenceStandoffPlan(
                 alone.By.Name, alone.HasFirstTurn, Ms(alone.Silence), Ms(alone.TurnDelay), [.. alone.Steps.Select(Step)], Ms(alone.WorstCase)),
             WaitBeforeMs = Ms(plan.WaitBefore),
-            AutomaticAfterMs = target is { State: NodeLifeState.Up, IsMaintained: false } && kind != FenceKind.On && !needsOrder
-                ? Math.Max(Ms(settings.Timing.LeaseBound), Ms(settings.Timing.Tolerance))
-                : null,
+            AutomaticAfterMs =
+                hang is { Silence: { } silence, NoFence: not { Kind: FailoverObstacle.Maintenance } } ? Ms(silence) : null,
             WorstCaseMs = Ms(plan.WorstCase),
             PauseMs = Ms(plan.Pause),
             Readiness = obstacle is null ? Of(readiness.Readiness) : FenceReadiness.NotReady,
@@ -49,7 +48,9 @@ internal static class FencingProjection
         Contract.FencePlanStep Step(Membership.FencePlanStep step) => new(
             DocumentMap.Of(step.Action),
             step.Level.Number,
-            step.Level.Devices.Count > 0 ? step.Level.Devices : devicesOfFile(target.Name, step.Level.Number),
+            step.Level.Devices.Count > 0
+                ? step.Level.Devices
+                : [.. facts.FileDevices(name).Where(device => device.Level == step.Level.Number).Select(device => device.Name)],
             step.Executor?.Name,
             Ms(step.DelayLeast),
             Ms(step.DelayMost),

@@ -139,6 +139,7 @@ internal static class ApiHost
         app.UseMiddleware<ReadConsistency>();
         app.MapCluster();
         app.MapQuorum();
+        app.MapForecast();
         app.MapShutdown();
         app.MapUpgrade();
         app.MapNodes();

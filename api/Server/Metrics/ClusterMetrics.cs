@@ -26,6 +26,7 @@ internal sealed class ClusterMetrics
     private readonly ICluster _cluster;
     private volatile ClusterDocument? _document;
     private volatile IReadOnlyList<FenceOperationDocument> _ledger = [];
+    private volatile IReadOnlyList<NodeForecastDocument> _forecast = [];
 
     public ClusterMetrics(ICluster cluster, Meter meter)
     {
@@ -62,9 +63,14 @@ internal sealed class ClusterMetrics
         meter.CreateObservableGauge("cluster.settings.version", () => Of(now => One((int)now.Quorum.SettingsVersion)), null, "The version of the settings in force");
         meter.CreateObservableGauge(
             "cluster.fence.readiness",
-            () => Of(now => now.Nodes.Where(node => !node.Arbiter).Select(node => new Measurement<int>((int)node.Readiness, new KeyValuePair<string, object?>("node", node.Name)))),
+            () => Of(now => now.Nodes.Where(node => !node.Arbiter).Select(node => new Measurement<int>((int)ByProbes(node), new KeyValuePair<string, object?>("node", node.Name)))),
             null,
             "Whether a node could be fenced, according to the members' probes: 0 unknown, 1 ready, 2 degraded, 3 not ready");
+        meter.CreateObservableGauge(
+            "cluster.forecast.failover",
+            () => Of(_ => _forecast.SelectMany(Failovers)),
+            null,
+            "1 if all that a member holds would pass on after a failure: hang, cut, power-loss; else 0; absent without quorum");
         meter.CreateObservableGauge(
             "cluster.fence.operations.held",
             () => Of(now => s_causes.Select(cause => new Measurement<int>(
@@ -104,6 +110,8 @@ internal sealed class ClusterMetrics
         {
             ClusterDocument view = await _cluster.ReadAsync(limit.Token).ConfigureAwait(false);
             _ledger = await _cluster.ReadOperationsAsync(AttentionMetrics.Query(view), limit.Token).ConfigureAwait(false);
+            var question = new ForecastQuestion { Node = LearnerScope.Of(view) is null ? null : view.AnsweredBy };
+            _forecast = (await _cluster.ForecastAsync(question, limit.Token).ConfigureAwait(false)).Nodes;
             _document = view;
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
@@ -115,6 +123,15 @@ internal sealed class ClusterMetrics
 
     private IEnumerable<Measurement<T>> Of<T>(Func<ClusterDocument, IEnumerable<Measurement<T>>> measure)
         where T : struct => _document is { } now ? [.. measure(now)] : [];
+
+    // A maintenance is planned work, and must not raise the alert for a broken device.
+    private static FenceReadiness ByProbes(NodeDocument node) =>
+        node.ReadinessCause == AttentionCauses.NoFailover ? FenceReadiness.Ready : node.Readiness;
+
+    private static IEnumerable<Measurement<int>> Failovers(NodeForecastDocument node) =>
+        from each in new[] { ("hang", node.Hang), ("cut", node.Cut), ("power-loss", node.PowerLoss) }
+        select new Measurement<int>(
+            each.Item2.Outcome == ForecastOutcomes.FailsOver ? 1 : 0, new("node", node.Node), new("failure", each.Item1));
 
     private static IEnumerable<Measurement<int>> Waits(ClusterDocument now) => now.Groups.SelectMany(group => GroupWaitKinds.Measured.Select(what => new Measurement<int>(
         group.Waits?.Any(each => each.Kind == what) == true ? 1 : 0,

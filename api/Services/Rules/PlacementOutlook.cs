@@ -5,6 +5,8 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>What an operator should know of where services could go, before a failure or a drain shows it.</summary>
 public static class PlacementOutlook
 {
+    private const string Unmanaged = "unmanaged";
+
     /// <summary>
     /// What is wrong with the placement of a running service; null if nothing is. A standby that is down, drained or unfit has an
     /// item of its own in the status, and a service that is allowed on one node is meant to have no standby.
@@ -21,31 +23,83 @@ public static class PlacementOutlook
             return $"it is to be kept apart from {unknown}, but there is no such service";
         }
 
-        return list.Hosts.Any(host => host.Unavailable == ServiceProjection.NoSupervisor && host.Name != service.Node
-                && ServicePlacement.Allows(service, host.Name))
+        ServiceHostDocument[] standbys =
+        [
+            .. list.Hosts.Where(host => host.Name != service.Node && host.Unavailable != ServiceProjection.Arbiter
+                && ServicePlacement.Allows(service, host.Name)),
+        ];
+        bool isUnexplained = standbys.Any(host => host.Unavailable == ServiceProjection.NoSupervisor)
+            || (standbys.Length == 0 && service.Definition.Spec.Nodes is { Count: > 1 });
+        return isUnexplained
             && !ServicePlacement.Objections(list, service)
                 .Any(each => each.Host.Name != service.Node && each.Text is null or ServicePlacement.NotChecked)
                 ? NoDestination(list, service, service.Node!)
                 : null;
     }
 
-    /// <summary>What a drain of the node does to its services, other than moving them; null if all move.</summary>
-    public static string? OfDrain(ServiceList list, string node)
+    /// <summary>What becomes of the services of a node once they have stopped there.</summary>
+    public static IReadOnlyList<ServiceForecastDocument> Without(ServiceList list, string node)
     {
-        string[] texts =
+        List<ServiceForecastDocument> moves = [];
+        foreach (ServiceDocument service in list.Services.Where(each => each.Node == node))
+        {
+            // The supervisors choose at the same time, so only a service that must be kept apart sees where another has gone.
+            ServiceForecastDocument[] ofRivals =
+                [.. moves.Where(move => ServicePlacement.Rivals(list, service).Any(rival => rival.Name == move.Name))];
+            if (service.Definition is { Enabled: true } or { Unmanaged: true })
+            {
+                moves.Add(Without(After(list, ofRivals), service, node));
+            }
+        }
+
+        return moves;
+    }
+
+    /// <summary>The list once these services have moved or stopped.</summary>
+    public static ServiceList After(ServiceList list, IReadOnlyList<ServiceForecastDocument> moves) => list with
+    {
+        Services =
         [
             .. from service in list.Services
-               where service.Node == node
-               let text = service.Definition switch
+               let move = moves.FirstOrDefault(each => each.Name == service.Name && each.Outcome != ForecastOutcomes.Waits)
+               select move is null ? service : service with
                {
-                   { Unmanaged: true } => "is unmanaged, so it stays, and the drain waits until you hand it back",
-                   { Enabled: true } when NoDestination(list, service, node) is { } reason => $"stops, because {reason}",
-                   _ => null,
-               }
-               where text is not null
-               select $"service {service.Name} {text}",
-        ];
-        return texts.Length == 0 ? null : LargeCluster.Names(texts, ". ");
+                   Node = move.Destination,
+                   Reports = [.. service.Reports.Select(each => each.Node == service.Node ? Stopped(each) : each)],
+               },
+        ],
+    };
+
+    /// <summary>What a drain does to a service, other than moving it; null if it moves.</summary>
+    public static string? WarningOf(ServiceForecastDocument move) => move.Obstacle switch
+    {
+        null => null,
+        { Kind: Unmanaged } => $"service {move.Name} is unmanaged, so it stays, and the drain waits until you hand it back",
+        var obstacle => $"service {move.Name} stops, because {obstacle.Reason}",
+    };
+
+    private static ServiceReportDocument Stopped(ServiceReportDocument report) =>
+        report with { Condition = report.Condition with { Phase = ServicePhase.Stopped } };
+
+    private static ServiceForecastDocument Without(ServiceList list, ServiceDocument service, string holder)
+    {
+        string name = service.Name;
+        if (service.Definition.Unmanaged == true)
+        {
+            return Held(ForecastOutcomes.Waits, Unmanaged, "it is unmanaged", $"hand it back: clusterctl service manage {name}");
+        }
+
+        if (ServicePlacement.CopyBeside(service, holder) is { } other)
+        {
+            return Held(ForecastOutcomes.Waits, "copy", $"a copy may run on {other}", "see why: clusterctl service list");
+        }
+
+        return NoDestination(list, service, holder) is { } reason
+            ? Held(ForecastOutcomes.Stops, "no-place", reason, "give it another node that can run it")
+            : new(name, ForecastOutcomes.FailsOver) { Destination = ServicePlacement.Destination(list, service, [holder]) };
+
+        ServiceForecastDocument Held(string outcome, string kind, string why, string remedy) =>
+            new(name, outcome) { Obstacle = new(kind, why, remedy) };
     }
 
     private static string? NoDestination(ServiceList list, ServiceDocument service, string holder)

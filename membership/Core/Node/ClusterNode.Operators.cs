@@ -33,6 +33,10 @@ public sealed partial class ClusterNode
         _ => "the cluster is about to bootstrap",
     };
 
+    /// <summary>The newest schedule that this node keeps as one of two voters; null if it keeps none.</summary>
+    public TurnSchedule? AgreedTurns =>
+        !Partner.IsNone && _turns.AreKept && _turns.With(Partner).Bindings is [.., var newest] ? newest.Schedule : null;
+
     /// <summary>The voters, by name, whose data folders are empty (known to the leader) or rolled back.</summary>
     public IReadOnlyList<string> VotersWithoutLog =>
     [

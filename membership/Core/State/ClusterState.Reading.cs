@@ -221,7 +221,8 @@ public sealed partial class ClusterState
     internal IEnumerable<ListedNode> Founders() => _features.Founders();
 
     /// <inheritdoc cref="QuorumRules.WouldLoseQuorum"/>
-    internal bool WouldLoseQuorum(NodeRecord target) => _quorum.WouldLoseQuorum(target);
+    internal bool WouldLoseQuorum(NodeRecord target, IReadOnlyList<string>? uncounted = null) =>
+        _quorum.WouldLoseQuorum(target, uncounted);
 
     /// <inheritdoc cref="UnfencingRules.IsOvertaken"/>
     internal bool IsOvertaken(FenceOperation unfencing) => _unfencing.IsOvertaken(unfencing);

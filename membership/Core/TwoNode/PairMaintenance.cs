@@ -82,6 +82,13 @@ internal sealed class PairMaintenance(
             ? worker
             : null;
 
+    /// <summary>
+    /// Whether a node does not fence its peer while that may be running. The peer spares a node in maintenance, which would
+    /// therefore win every race.
+    /// </summary>
+    public static bool Spares(NodeRecord? own, NodeRecord peer, ClusterState state) =>
+        own is { IsMaintained: true } && peer.State == NodeLifeState.Up && state.OpenOperation(peer.Id, peer.Incarnation) is null;
+
     /// <summary>Whether a worker that has stopped by now can't have continued alone.</summary>
     public bool IsInTime(MonotonicTime now)
     {

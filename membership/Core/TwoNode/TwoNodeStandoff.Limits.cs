@@ -73,12 +73,8 @@ internal sealed partial class TwoNodeStandoff
         };
     }
 
-    /// <summary>The peer spares a node in maintenance, which would therefore win every race.</summary>
     private bool GivesWay(NodeRecord peer) =>
-        state.FindNode(options.Self) is { IsMaintained: true }
-        && peer.State == NodeLifeState.Up
-        && inquiry.PeerSign is null
-        && state.OpenOperation(peer.Id, peer.Incarnation) is null;
+        inquiry.PeerSign is null && PairMaintenance.Spares(state.FindNode(options.Self), peer, state);
 
     /// <summary>Whether what was noted may be done now that it is on disk. A human's word is no agent, so nothing holds it back but the peer itself.</summary>
     private bool MayStillAct(MonotonicTime now, Incarnation ownLife) =>

@@ -339,7 +339,10 @@ internal sealed record VoterPlan(
     /// </summary>
     private bool GoesOn(ConfigurationChange change) => InForce.IsDecidedBy(Answers) && IsDecidedAfter(change, Answers);
 
-    private bool IsDecidedAfter(ConfigurationChange change, Predicate<NodeId> voters)
+    private bool IsDecidedAfter(ConfigurationChange change, Predicate<NodeId> voters) =>
+        VotesAfter(change) is { Count: > 0 } votes && new ClusterConfiguration(votes.Keys, votes: votes).IsDecidedBy(voters);
+
+    public SortedDictionary<NodeId, int> VotesAfter(ConfigurationChange change)
     {
         SortedDictionary<NodeId, int> votes = [];
         for (int i = 0; i < InForce.Voters.Length; i++)
@@ -359,6 +362,6 @@ internal sealed record VoterPlan(
             }
         }
 
-        return votes.Count > 0 && new ClusterConfiguration(votes.Keys, votes: votes).IsDecidedBy(voters);
+        return votes;
     }
 }

@@ -102,7 +102,8 @@ public sealed class DoctorCheckTests
         Examination examination = await OfAsync("", cluster);
         NodeReport report = examination.Reports[0];
         report = report with { Cluster = report.Cluster with { Quorum = report.Cluster.Quorum with { VotesUp = 2 } } };
-        Examination afterOne = examination with { Reports = [report], Simulation = Simulate("n1,n2,n3") };
+        ForecastDocument forecast = await cluster.ForecastAsync(new(), CancellationToken.None);
+        Examination afterOne = examination with { Reports = [report], Simulation = Simulate("n1,n2,n3"), Forecast = forecast };
         Assert.Equal("warning: only 2 of 3 votes are up: if n1 or n2 fails now, quorum is lost", Told(VotesCheck.Run(afterOne)));
     }
 

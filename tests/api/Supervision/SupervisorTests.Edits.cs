@@ -141,7 +141,7 @@ public sealed partial class SupervisorTests
     public void A_service_whose_only_standby_has_no_supervisor_needs_attention_and_a_drain_warns()
     {
         Begin(new ServiceSpec { Nodes = ["n1", "n2"] });
-        Assert.Null(PlacementOutlook.OfDrain(_world.View, "n1"));
+        Assert.Equal("n2", PlacementOutlook.Without(_world.View, "n1").Single().Destination);
 
         _world.Kill(_world.Machines[1], 60_000);
         _world.Run(1000);
@@ -149,7 +149,7 @@ public sealed partial class SupervisorTests
         Assert.Equal(AttentionCauses.ServiceUnmet, Assert.Single(ServiceAdvice.About(_world.Web)).Cause);
         Assert.Equal(
             "service web stops, because no other node can run it: n2 runs no supervisor",
-            PlacementOutlook.OfDrain(_world.View, "n1"));
+            PlacementOutlook.WarningOf(PlacementOutlook.Without(_world.View, "n1").Single()));
     }
 
     [Fact]

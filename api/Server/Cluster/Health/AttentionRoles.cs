@@ -50,7 +50,8 @@ internal sealed class AttentionRoles
 
     private bool IsPlanned(AttentionDocument item) => item.Severity == AttentionSeverity.Warning && item.Cause switch
     {
-        AttentionCauses.VoterLeft or AttentionCauses.Restarting or AttentionCauses.ServiceUnmanaged => true,
+        AttentionCauses.VoterLeft or AttentionCauses.Restarting or AttentionCauses.ServiceUnmanaged
+            or AttentionCauses.NoFailover => true,
         _ when LacksProber(item) => _hasLeaver,
         _ => (IsMissingNode(item) || IsSilence(item))
             && ClusterIndex.Of(_view).Node(item.Subject) is { Maintenance: true } or { State: NodeState.Left },

@@ -31,6 +31,6 @@ internal static class OwnView
         is AttentionCauses.NeverJoined or AttentionCauses.NodeSuspect or AttentionCauses.NodeDown or AttentionCauses.NodeFenced
         or AttentionCauses.RebootLoop or AttentionCauses.ReleasePending or AttentionCauses.Restarting or AttentionCauses.CutOff
         or AttentionCauses.FencingFailed or AttentionCauses.FencingHeld or AttentionCauses.AwaitsUnfencing
-        or AttentionCauses.LinkFlapping
+        or AttentionCauses.LinkFlapping or AttentionCauses.NoFailover
         or AttentionCauses.LogStalled or AttentionCauses.GroupWaiting or AttentionCauses.GroupStalled;
 }

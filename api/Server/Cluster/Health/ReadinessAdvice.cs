@@ -120,6 +120,15 @@ internal static class ReadinessAdvice
                 $"see the result of each probe: clusterctl readiness {node.Name}");
         }
 
+        foreach (NodeDocument node in members[AttentionCauses.NoFailover].Concat(members[AttentionCauses.FenceDegraded]))
+        {
+            if (node.FailoverObstacle is { Kind: FailoverObstacle.Maintenance } why)
+            {
+                yield return Advice.Warning(
+                    AttentionCauses.NoFailover, node.Name, $"{node.Name} would not fail over", why.Reason, why.Remedy);
+            }
+        }
+
         // In a cluster of one there is no node that could use a device, and none that would wait for it.
         if (Names(AttentionCauses.NoFenceDevice) is { Length: > 0 } without && view.Nodes.Count > 1 && !RunsOnLeases(view))
         {
@@ -152,8 +161,13 @@ internal static class ReadinessAdvice
     {
         Readiness = FenceReadiness.NotReady,
         ReadinessBecause = $"{obstacle.Reason}; {obstacle.Remedy}{(node.ReadinessBecause is { } probes ? $"; {probes}" : "")}",
-        ReadinessCause = obstacle.Kind is not (FailoverObstacle.Votes or FailoverObstacle.Manual) ? AttentionCauses.FenceNotReady
-            : node.Readiness == FenceReadiness.Degraded ? AttentionCauses.FenceDegraded
-            : null,
+        ReadinessCause = obstacle.Kind switch
+        {
+            not (FailoverObstacle.Votes or FailoverObstacle.Manual or FailoverObstacle.Maintenance) =>
+                AttentionCauses.FenceNotReady,
+            _ when node.Readiness == FenceReadiness.Degraded => AttentionCauses.FenceDegraded,
+            FailoverObstacle.Maintenance => AttentionCauses.NoFailover,
+            _ => null,
+        },
     };
 }

@@ -44,7 +44,7 @@ internal static class ParameterSchemas
         "who" => Text(LongestWho),
         "Cluster-Who" => Text(LongestWho * "%E2%82%AC".Length),
         "Idempotency-Key" => new OpenApiSchema { Type = JsonSchemaType.String, MinLength = 1, MaxLength = QueryValues.LongestKey, Pattern = "^[!-~]+$" },
-        "confirm" or "node" or "target" => Text(PeerName.LongestName),
+        "confirm" or "node" or "target" or "drain" or "maintenance" or "remove" => Text(PeerName.LongestName),
         "name" or "space" or "id" or "agent" or "cursor" or "after" or "accept" or "If-Match" or "If-None-Match" or "Last-Event-ID" => Text(LongestPath),
         _ => null,
     };

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Joining;
@@ -151,7 +150,10 @@ internal static class NodeChangeEndpoints
         }
 
         change.Labels.AddRange(Labels(UpgradeProgress.KeepHold(node.Labels, body.Labels)));
-        return await SubmitAsync($"Changing {node.Name}", node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);
+        string? warning = await WarningAsync(node, change, cluster, cancellation).ConfigureAwait(false);
+        return Warned(
+            await SubmitAsync($"Changing {node.Name}", node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false),
+            warning);
     }
 
     private static async Task<Ok<NodeDocument>> SwitchAsync(
@@ -168,17 +170,11 @@ internal static class NodeChangeEndpoints
         var change = new NodeConfigure { Node = node.Id, Who = RequestBody.Who(body.Who), BasedOn = NodeTag.Asked(request, node.Url) };
         set(change, body.On ?? true);
         what = $"{what} {node.Name}";
-        if (change.Draining)
-        {
-            string? warning = PlacementOutlook.OfDrain(await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false), node.Name);
-            Ok<NodeDocument> drained =
-                await SubmitAsync(what, node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);
-            return TypedResults.Ok(drained.Value! with { Warning = warning });
-        }
-
+        string? warning = await WarningAsync(node, change, cluster, cancellation).ConfigureAwait(false);
         if (!change.Maintenance || writer.IsDry)
         {
-            return await SubmitAsync(what, node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false);
+            return Warned(
+                await SubmitAsync(what, node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false), warning);
         }
 
         MaintenanceStart start = new(cluster, writer, request.HttpContext.RequestServices.GetRequiredService<ApiLimits>());
@@ -188,8 +184,34 @@ internal static class NodeChangeEndpoints
         Command command = new() { NodeConfigure = change };
         await SubmitAsync(what, node.Name, command, change.BasedOn, cluster, writer, CancellationToken.None)
             .ConfigureAwait(false);
-        return NodeEndpoints.Tagged(await start.CompleteAsync(node, change).ConfigureAwait(false), request.HttpContext.Response);
+        NodeDocument after = await start.CompleteAsync(node, change).ConfigureAwait(false);
+        return Warned(NodeEndpoints.Tagged(after, request.HttpContext.Response), warning);
     }
+
+    /// <summary>The services that a drain or a maintenance stops, and the failovers that it ends; null if there are none.</summary>
+    private static async Task<string?> WarningAsync(
+        NodeDocument node, NodeConfigure change, ICluster cluster, CancellationToken cancellation)
+    {
+        var plan = new ForecastQuestion
+        {
+            Node = node.Name,
+            Drain = change.Draining ? node.Name : null,
+            Maintenance = change.Maintenance ? node.Name : null,
+        };
+        try
+        {
+            return plan.HasPlan ? (await cluster.ForecastAsync(plan, cancellation).ConfigureAwait(false)).Plan?.Warning : null;
+        }
+        catch (ProblemException problem) when (problem.Type == ProblemTypes.WrongState)
+        {
+            // The command itself gets the refusal.
+            return null;
+        }
+    }
+
+    private static Ok<NodeDocument> Warned(Ok<NodeDocument> answer, string? warning) => warning is null
+        ? answer
+        : TypedResults.Ok(answer.Value! with { Warning = answer.Value.Warning is { } own ? $"{warning}. {own}" : warning });
 
     private static async Task<Ok<NodeDocument>> SubmitAsync(
         string what, string name, NodeConfigure change, HttpRequest request, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)

@@ -3,17 +3,19 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// Applies <see cref="FailoverRules"/> to the state at one moment. The result is no part of the replicated readiness, which
-/// every release must derive alike.
+/// Asks the rules that decide a failover what they would do in the state at one moment (L10). The result is no part of the
+/// replicated readiness, which every release must derive alike.
 /// </summary>
 /// <param name="state">The replicated state.</param>
 /// <param name="settings">The settings in force.</param>
-public sealed class FailoverForecast(ClusterState state, ClusterSettings settings)
+public sealed partial class FailoverForecast(ClusterState state, ClusterSettings settings)
 {
     // Of all listed nodes: a voter that is away, or not promoted yet, is no fault of the set-up and has its own warning.
     private readonly long _votes = state.Nodes.Sum(node => (long)node.Votes);
 
-    /// <summary>Why the others would not take over if a node failed now; null if they would, or if no level works.</summary>
+    /// <summary>
+    /// Which choice of an operator keeps the others from taking over from a node; null if none does, or if no level works.
+    /// </summary>
     public FailoverObstacle? ObstacleOf(NodeRecord node)
     {
         if (node.IsArbiter)
@@ -24,8 +26,12 @@ public sealed class FailoverForecast(ClusterState state, ClusterSettings setting
         IReadOnlyList<FenceLevel> levels = state.Topology.LevelsOf(node);
         FailoverObstacle? ofLevels = levels.All(level => MeansOf(state, level) == FenceMeans.None)
             ? null
-            : ObstacleOf(node, [.. levels.Where(level => MayWork(level, node)).Select(level => MeansOf(state, level))]);
-        return ofLevels ?? (IsOneOfTwo(node) || !state.Configuration.IsVoter(node.Id) ? null : OfVoter(node));
+            : ObstacleOf(node, [.. levels.Where(MayWork).Select(level => MeansOf(state, level))]);
+        return ofLevels
+            ?? OfMaintenance(node)
+            ?? (IsOneOfTwo(node) || !state.Configuration.IsVoter(node.Id) ? null : OfVoter(node));
+
+        bool MayWork(FenceLevel level) => LevelForecast.MayWork(state, level, node);
     }
 
     /// <summary>Why these levels would not be enough for a node; null if they would, or if there are none.</summary>
@@ -38,10 +44,7 @@ public sealed class FailoverForecast(ClusterState state, ClusterSettings setting
 
         if (levels.All(level => level.HasFlag(FenceMeans.Manual)))
         {
-            return new(
-                FailoverObstacle.Manual,
-                "it can only be fenced manually, so a failover waits for an operator",
-                "add a fence device that stops it");
+            return FailoverRules.OnlyManual;
         }
 
         return (IsOneOfTwo(node) ? FailoverRules.OfPair(levels) : null)
@@ -54,9 +57,7 @@ public sealed class FailoverForecast(ClusterState state, ClusterSettings setting
     internal static IReadOnlyList<FenceLevel> ForRace(ClusterState state, IReadOnlyList<FenceLevel> levels) =>
         state.Topology.HasUnfencing ? [.. levels.Where(level => FailoverRules.MayRace(MeansOf(state, level)))] : levels;
 
-    private static FenceMeans MeansOf(ClusterState state, FenceLevel level) => level.Devices
-        .Select(name => state.Topology.FindDevice(name)!.Config)
-        .Aggregate(FenceMeans.None, (means, device) => means | FailoverRules.MeansOf(device.Agent, IsFabric(device)));
+    private static FenceMeans MeansOf(ClusterState state, FenceLevel level) => LevelForecast.MeansOf(state, level);
 
     /// <summary>Whether the state shows that a device only cuts off. A plug-in may unfence and yet switch power.</summary>
     public static bool IsFabric(FenceDeviceConfig device) =>
@@ -64,6 +65,18 @@ public sealed class FailoverForecast(ClusterState state, ClusterSettings setting
         && BuiltInAgents.Find(device.Agent) is { MayCutOff: true }
         && !device.Parameters.Any(
             each => each.Name == "agentKind" && each.Value.Equals("power", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>That the locks of a node in maintenance wait is its purpose. A service or a peer that waits is not.</summary>
+    private FailoverObstacle? OfMaintenance(NodeRecord node)
+    {
+        if (node.State != NodeLifeState.Up)
+        {
+            return null;
+        }
+
+        bool holdsService = node.IsMaintained && state.Groups.Any(group => group.IsService && group.MemberMap.HasAnyOn(node.Id));
+        return OfSparingPeer(node) ?? (holdsService && OfGate(node) is { Kind: FailoverObstacle.Maintenance } own ? own : null);
+    }
 
     private FailoverObstacle? OfVoter(NodeRecord node) =>
         state.Voters.Count == settings.Quorum.VotersWanted
@@ -76,9 +89,4 @@ public sealed class FailoverForecast(ClusterState state, ClusterSettings setting
         settings.Quorum.TwoNode
         && !state.Configuration.PartnerOf(node.Id).IsNone
         && !state.Configuration.HasMajorityInAnyHalf(node.Id);
-
-    private bool MayWork(FenceLevel level, NodeRecord node) => state.PathsTo(node.Id)
-        .Where(path => level.Devices.Contains(path.Device))
-        .GroupBy(path => path.Device)
-        .All(paths => paths.Any(path => path.State is { Verdict: not PathVerdict.PathBroken, IsPassive: false }));
 }

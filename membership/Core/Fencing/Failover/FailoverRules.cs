@@ -21,6 +21,15 @@ public static class FailoverRules
         "the other nodes have no majority without it, so they would neither fence it nor take over",
         "add an arbiter and give all nodes equal votes, or set quorum.twoNode for two such nodes");
 
+    internal static FailoverObstacle OnlyManual { get; } = new(
+        FailoverObstacle.Manual,
+        "it can only be fenced manually, so a failover waits for an operator",
+        "add a fence device that stops it");
+
+    /// <summary>Whether a device is known to give its evidence although its target's machine has no power at all.</summary>
+    internal static bool OutlastsMachine(string? agent, bool isFabric) =>
+        MeansOf(agent, isFabric) != FenceMeans.None || BuiltInAgents.Find(agent) is { HasOwnPower: true };
+
     /// <summary>What a device does.</summary>
     /// <param name="agent">Its agent's name.</param>
     /// <param name="isFabric">Whether it is known to be a fabric device.</param>

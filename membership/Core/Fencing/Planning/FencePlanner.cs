@@ -12,6 +12,9 @@ namespace Cluster.Membership;
 /// <param name="leader">The leader, which prefers itself as executor; none when there is none.</param>
 public sealed class FencePlanner(ClusterState state, ClusterSettings settings, NodeId leader)
 {
+    /// <summary>The schedule that two voters keep now; null for the one that they would agree on in this state.</summary>
+    public TurnSchedule? AgreedTurns { get; init; }
+
     /// <summary>The plan for a node as it is now.</summary>
     /// <param name="target">The node.</param>
     /// <param name="kind">What the operation is to do.</param>
@@ -62,25 +65,31 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
 
         FencePlanStep[] steps = [.. levels.Select((level, at) => Step(target, level, other, AttemptAction.SwitchOff, mayDelay: at == 0))];
         TimeSpan silence = PairTurns.Tolerated(settings.Timing);
-        (bool isFirst, TimeSpan turn) =
-            state.FeatureLevel >= FeatureLevels.Rules ? Turn(other, target, steps[0].DelayLeast) : ReleasedTurn(other, target);
+        (bool isFirst, TimeSpan turn) = TurnOf(other, target, steps[0].DelayLeast);
         return new StandoffPlan(other, isFirst, silence, turn, steps, WorstCase(silence + turn, steps));
     }
 
-    /// <summary>Whether a node goes first, and how long it waits beyond the tolerated silence.</summary>
+    /// <summary>Whether one of two nodes goes first, and how long it waits beyond the tolerated silence.</summary>
+    internal (bool IsFirst, TimeSpan Wait) TurnOf(NodeRecord by, NodeRecord target, TimeSpan delay = default) =>
+        state.FeatureLevel >= FeatureLevels.Rules ? Turn(by, target, delay) : ReleasedTurn(by, target);
+
     private (bool IsFirst, TimeSpan Wait) Turn(NodeRecord by, NodeRecord target, TimeSpan delay)
     {
-        if (!FirstTurn.Yields(by, target, state) && (FirstTurn.Yields(target, by, state) || FirstTurn.IsOf(by, target, state)))
+        bool isLower = by.Id < target.Id;
+        bool isFirst = AgreedTurns is null
+            ? FirstTurn.Yields(target, by, state) || FirstTurn.IsOf(by, target, state)
+            : AgreedTurns.LowerIsFirst == isLower;
+        if (isFirst && !FirstTurn.Yields(by, target, state))
         {
             return (true, TimeSpan.Zero);
         }
 
         TimeSpan silence = PairTurns.Tolerated(settings.Timing);
         TimeSpan length = PairTurns.LengthAgainst(by, FailoverForecast.ForRace(state, LevelsOf(by, FenceKind.Off)), state, settings);
-        TurnSchedule schedule = new(LowerIsFirst: true, silence, length, length, settings.Timing.ClockRateBound);
+        TurnSchedule schedule = AgreedTurns ?? new(!isLower, silence, length, length, settings.Timing.ClockRateBound);
 
         // The device's delay passes meanwhile.
-        TimeSpan wait = schedule.Turns().ElementAt(1).From - silence - delay;
+        TimeSpan wait = schedule.Turns().Skip(1).First(turn => turn.IsOfLower == isLower).From - silence - delay;
         return (false, wait > TimeSpan.Zero ? wait : TimeSpan.Zero);
     }
 

@@ -76,6 +76,9 @@ internal static class ReadinessRules
         return allSound ? true : null;
     }
 
+    public static bool IsDistrusted(FenceLevel level, NodeRecord target, FenceTopology topology) =>
+        Distrusted(level, target, topology) is not null;
+
     /// <summary>The members that are up and have reported anything about the target, by number. With a thousand members that is a handful.</summary>
     private static List<NodeRecord> Reporters(NodeRecord target, Func<NodeId, NodeRecord?> find, FencePaths paths)
     {

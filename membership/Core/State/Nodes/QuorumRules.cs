@@ -23,7 +23,9 @@ internal sealed class QuorumRules(
     /// Whether a majority would be missing without a node: of the votes of nodes that are up and are not to be fenced. Before
     /// <see cref="FeatureLevels.Membership"/> every node counts as a voter with one vote, as it does for older builds.
     /// </summary>
-    public bool WouldLoseQuorum(NodeRecord target)
+    /// <param name="target">The node.</param>
+    /// <param name="uncounted">The names of voters whose votes do not count for a reason that the state does not show.</param>
+    public bool WouldLoseQuorum(NodeRecord target, IReadOnlyList<string>? uncounted = null)
     {
         if (context.FeatureLevel < FeatureLevels.Membership)
         {
@@ -32,7 +34,9 @@ internal sealed class QuorumRules(
 
         return voters.Configuration.IsVoter(target.Id)
             && !IsOneOfTwo(target)
-            && !voters.Configuration.IsDecidedBy(voter => VotesWithout(target, voter) || IsFellowSuspect(target, voter));
+            && !voters.Configuration.IsDecidedBy(voter =>
+                (VotesWithout(target, voter) || IsFellowSuspect(target, voter))
+                && uncounted?.Contains(nodes[voter].Name) != true);
     }
 
     public bool IsThereWithout(NodeRecord gone, NodeRecord node) =>

@@ -9,7 +9,7 @@ namespace Cluster.Api.Server.Tests.Alerts;
 public sealed class AttentionMetricsTests
 {
     private static readonly string[] s_planned =
-        [AttentionCauses.VoterLeft, AttentionCauses.Restarting, AttentionCauses.ServiceUnmanaged];
+        [AttentionCauses.VoterLeft, AttentionCauses.Restarting, AttentionCauses.ServiceUnmanaged, AttentionCauses.NoFailover];
 
     [Fact]
     public async Task Every_cause_has_a_series_that_a_rule_selects()

@@ -24,6 +24,7 @@ internal static class OperationRows
         Read("/v1/nodes", bad: "?limit=0"),
         Read("/v1/nodes/{name}", "/v1/nodes/n3"),
         Read("/v1/nodes/{name}/fence-plan", "/v1/nodes/n3/fence-plan?kind=off", "?kind=hard"),
+        Read("/v1/forecast"),
         Read("/v1/links"),
         Read("/v1/warnings") with { Before = cluster => cluster.Readings = new() { HasPlainLinks = true } },
         Read("/v1/me"),

@@ -1,4 +1,6 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Server.Cluster;
 using Cluster.Fencing;
 using Cluster.Fencing.Driver;
 using Cluster.Membership;
@@ -45,6 +47,35 @@ internal sealed partial class FakeCluster
 
     public Task<FencePlanDocument?> PlanFenceAsync(string node, FenceKind kind, CancellationToken cancellation) =>
         Task.FromResult(Nodes.Exists(each => each.Name == node) ? Plan : null);
+
+    /// <summary>Each level that the test has arranged for a node is one BMC in the daemon's file.</summary>
+    public Task<ForecastDocument> ForecastAsync(ForecastQuestion question, CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            ILookup<string, FileDevice> devices = Nodes
+                .SelectMany(node => node.FenceLevels.Select(level => (node.Name, Level: level)))
+                .ToLookup(each => each.Name, each => new FileDevice(each.Level, $"bmc-{each.Name}", "ipmi"));
+            var facts = new ForecastFacts(Self, Settings[^1].Values)
+            {
+                IsStale = !Quorate,
+                Leader = new(Nodes.Find(node => node.Name == Leader)?.Id ?? 0),
+                FileDevices = name => [.. devices[name]],
+            };
+            ClusterState state = RestoreState(_version);
+            return Task.FromResult(ForecastProjection.Copy(state, ServiceProjection.Copy(state, Self), facts, question)());
+        }
+    }
+
+    /// <summary>Gives each node the obstacle that the real state finds for it.</summary>
+    public void ShowObstacles()
+    {
+        ClusterState state = RestoreState(_version);
+        var forecast = new FailoverForecast(state, Settings[^1].Values);
+        Nodes = Nodes.ConvertAll(node => forecast.ObstacleOf(state.FindNode(node.Name)!) is var (kind, reason, remedy)
+            ? node with { FailoverObstacle = new(kind, reason, remedy) }
+            : node);
+    }
 
     private KnownTarget Target(NodeDocument node)
     {

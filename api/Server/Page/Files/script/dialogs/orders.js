@@ -2,7 +2,7 @@
 
 import { ask, newKey } from '../core/api.js';
 import { h } from '../core/dom.js';
-import { ended } from '../core/format.js';
+import { ended, sentence } from '../core/format.js';
 import { line, openDialog } from './dialog.js';
 
 export const who = (state) => line('who', 'Your name', { value: state.me.name ?? '', longest: 128 });
@@ -36,7 +36,7 @@ export function setMaintenance(state, node) {
 }
 
 function turn(state, node, path, on, [title, text, action]) {
-  openDialog({
+  const { body } = openDialog({
     title,
     intro: h('p', {}, text),
     fields: [who(state)],
@@ -46,6 +46,11 @@ function turn(state, node, path, on, [title, text, action]) {
       state.refresh();
     },
   });
+  if (!on) return;
+  // An order is not held up for its forecast. If that fails, the order meets the same problem and shows it.
+  ask(`/v1/forecast?${new URLSearchParams({ node: node.name, [path]: node.name })}`).then(({ value }) => {
+    if (value.plan?.warning) body.append(h('p.warning', { role: 'alert' }, sentence(value.plan.warning)));
+  }, () => {});
 }
 
 export function letGoOn(state, operation) {

@@ -4,6 +4,7 @@ import { h, safeUrl } from '../core/dom.js';
 import { dayOf, sentence, silence, span, timeOf } from '../core/format.js';
 import { evidence, look, readiness } from '../core/words.js';
 import { nodeActions, whyNone } from '../parts/actions.js';
+import { forecast, forecastPath } from '../parts/forecast.js';
 import { bounded, nothing } from '../parts/list.js';
 import { mark, status } from '../parts/mark.js';
 import { ageOf, contactOf, roleOf, standingOf } from '../parts/nodes.js';
@@ -17,7 +18,11 @@ const operationsPath = name => `/v1/fencing/operations?newest=true&limit=50&node
 
 export const node = {
   title: name => name,
-  wants: name => [{ path: readinessPath, everyMs: 30_000 }, { path: operationsPath(name), everyMs: Infinity }],
+  wants: name => [
+    { path: readinessPath, everyMs: 30_000 },
+    { path: forecastPath(name), everyMs: 30_000 },
+    { path: operationsPath(name), everyMs: Infinity },
+  ],
   draw(state, name) {
     const found = state.cluster.nodes.find(each => each.name === name);
     if (!found) return [h('header.page', { key: 'head' }, h('h1', {}, name)), h('section.card', { key: 'none' }, nothing('There is no node of this name.'), h('a', { href: '#/nodes' }, 'All nodes'))];
@@ -29,6 +34,7 @@ export const node = {
         h('p', {}, status(standingOf(found)), h('span.quiet', {}, ` ${roleOf(found)}${ageOf(found) ? `, ${ageOf(found)}` : ''}`))),
         actions.length > 0 ? h('div.actions', {}, actions) : whyNone(state, () => signIn(state))),
       h('section.card', { key: 'facts' }, h('dl', {}, factsOf(found).filter(([, value]) => value).map(([word, value]) => [h('dt', {}, word), h('dd', {}, value)]))),
+      found.state === 'up' && forecast(state, name),
       h('section.card', { key: 'ways', 'aria-labelledby': 'ways' }, h('header', {}, h('h2', { id: 'ways' }, 'Could it be fenced now?'), status(look(readiness, found.readiness))),
         found.readinessBecause && h('p', {}, sentence(found.readinessBecause)), known ? [ways(name, known), ...proofs(known)] : nothing('Asking…')),
       found.nearMisses && nearMisses(found.nearMisses),

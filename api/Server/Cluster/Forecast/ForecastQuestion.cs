@@ -1,0 +1,16 @@
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>What a forecast is about. Each value is the name of a node that is listed, or null.</summary>
+internal sealed record ForecastQuestion
+{
+    /// <summary>Only this node's failures are asked for.</summary>
+    public string? Node { get; init; }
+
+    public string? Drain { get; init; }
+
+    public string? Maintenance { get; init; }
+
+    public string? Remove { get; init; }
+
+    public bool HasPlan => (Drain ?? Maintenance ?? Remove) is not null;
+}

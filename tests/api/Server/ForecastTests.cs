@@ -1,0 +1,170 @@
+using System.Net;
+using Cluster.Api.Cli.Tests;
+using Cluster.Api.Contract;
+using Cluster.Api.Server.Cluster;
+using Cluster.Api.Server.Tests.Support;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Evidence = Cluster.Api.Contract.Evidence;
+
+namespace Cluster.Api.Server.Tests;
+
+/// <summary>The forecast on a real state, and the views that show it. The simulator compares it with what then happens.</summary>
+public sealed class ForecastTests
+{
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(5)]
+    [InlineData(100)]
+    public async Task In_a_healthy_cluster_each_hang_and_each_cut_fails_over(int size)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(WithService(size));
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(0, await terminal.RunAsync(["forecast"]));
+
+        ForecastDocument forecast = await AskAsync(api.Cluster);
+        Assert.Equal(size, forecast.Nodes.Count);
+        Assert.Equal("n2", forecast.Nodes[0].Hang.Services.Single().Destination);
+        Assert.Equal(Evidence.ObservedOff, forecast.Nodes[1].Hang.Evidence);
+        Assert.Equal(["bmc-n2"], forecast.Nodes[1].Hang.Devices);
+        Assert.Contains(size == 100 ? "name a node" : "service web moves to n2", terminal.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ipmi", null)]
+    [InlineData("ipmi exec:fence_virsh", null)]
+    [InlineData("ipmi watchdog", Evidence.SelfFenced)]
+    [InlineData("redfish poison-pill", Evidence.SelfFenced)]
+    [InlineData("ipmi exec:/usr/sbin/fence_apc", Evidence.ObservedOff)]
+    public async Task A_loss_of_power_needs_a_level_that_outlasts_the_machine(string agents, Evidence? evidence)
+    {
+        FakeCluster cluster = WithService(3);
+        foreach ((int at, string agent) in agents.Split(' ').Index())
+        {
+            FenceDeviceConfig device =
+                new() { Name = $"d{at}", Agent = agent, Level = at + 1, Targets = new() { Names = { "n1" } } };
+            Do(cluster, new() { DeviceConfigure = new() { Device = device, Who = "ada" } });
+        }
+
+        NodeForecastDocument node = (await AskAsync(cluster)).Nodes[0];
+
+        Assert.Equal(["d0"], node.Hang.Devices);
+        Assert.Equal(evidence ?? Evidence.None, node.PowerLoss.Evidence);
+        Assert.Equal(evidence is null ? FailoverObstacle.SharedPower : null, node.PowerLoss.Obstacle?.Kind);
+        Assert.Equal(evidence is null ? null : "n2", node.PowerLoss.Services.Single().Destination);
+        Assert.True(evidence is null ? node.PowerLoss.AboutMs is null : node.PowerLoss.AboutMs > node.Hang.AboutMs);
+    }
+
+    [Fact]
+    public async Task In_a_cut_between_two_nodes_the_one_with_the_first_turn_continues()
+    {
+        ForecastDocument forecast = await AskAsync(WithService(2));
+
+        Assert.Equal("n1", forecast.FirstTurn);
+        Assert.All(forecast.Nodes, node => Assert.Equal("n2", node.Cut.Lost));
+        Assert.True(forecast.Nodes[0].Hang.AboutMs > forecast.Nodes[1].Hang.AboutMs);
+    }
+
+    [Theory]
+    [InlineData(2, "maintenance n2", "if n1 fails afterwards, there is no quorum: n2 is in maintenance")]
+    [InlineData(2, "drain n2", "if n1 fails afterwards, service web stops: no other node can run it: n2 is drained")]
+    [InlineData(3, "drain n1", "if n2 fails afterwards, service web stops")]
+    [InlineData(3, "maintenance n1", "service web wait for an operator: n1 is in maintenance")]
+    [InlineData(3, "maintenance n2", null)]
+    [InlineData(3, "drain n3", null)]
+    public async Task Planned_work_names_the_failovers_that_it_ends(int size, string work, string? warning)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(WithService(size));
+        (Terminal asks, Terminal acts) = (new(api.Address.ToString()), new(api.Address.ToString()));
+        string before = api.Cluster.Picture();
+
+        Assert.Equal(warning is null ? 0 : 4, await asks.RunAsync(["forecast", .. $"--{work}".Split(' ')]));
+        Assert.Equal(0, await acts.RunAsync([.. work.Split(' '), "--who", "ada", "--dry-run"]));
+
+        Assert.Contains(warning ?? "ends no failover", asks.Out, StringComparison.Ordinal);
+        Assert.Equal(warning is not null, acts.Out.Contains(warning ?? "warning", StringComparison.Ordinal));
+        Assert.Equal(before, api.Cluster.Picture());
+    }
+
+    [Fact]
+    public async Task A_drain_names_the_service_that_it_stops()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(WithService(3));
+        Do(api.Cluster, new() { NodeConfigure = new() { Node = 2, Who = "ada", Draining = true } });
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(0, await terminal.RunAsync(["drain", "n1", "--who", "ada"]));
+
+        Assert.StartsWith("warning: service web stops, because no other node", terminal.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(2, ForecastOutcomes.NoQuorum)]
+    [InlineData(3, ForecastOutcomes.NoQuorum)]
+    [InlineData(5, ForecastOutcomes.Stops)]
+    public async Task After_a_removal_the_remaining_voters_decide(int size, string outcome)
+    {
+        ForecastDocument forecast = await AskAsync(WithService(size), new() { Remove = "n1" });
+
+        Assert.Equal("n2", forecast.Plan!.Services.Single().Destination);
+        Assert.Equal(size - 1, forecast.Nodes.Count);
+        Assert.Equal(outcome, forecast.Nodes[0].Hang.Outcome);
+    }
+
+    [Theory]
+    [InlineData(2, 2u, "n1")]
+    [InlineData(3, 1u, "n1")]
+    [InlineData(3, 2u, null)]
+    public async Task A_maintenance_that_ends_a_failover_needs_attention(int size, uint maintained, string? subject)
+    {
+        FakeCluster cluster = WithService(size);
+        Do(cluster, new() { NodeConfigure = new() { Node = maintained, Who = "ada", Maintenance = true } });
+        cluster.ShowObstacles();
+
+        ClusterDocument status = await cluster.ReadAsync(CancellationToken.None);
+
+        AttentionDocument[] items = [.. status.Attention.Where(item => item.Cause == AttentionCauses.NoFailover)];
+        Assert.Equal(subject, items.SingleOrDefault()?.Subject);
+        Assert.All(items, item => Assert.Equal(AttentionRoles.Planned, new AttentionRoles(status).Of(item)));
+    }
+
+    [Fact]
+    public async Task Nothing_is_forecast_without_quorum_or_of_an_unknown_node()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(new FakeCluster { Quorate = false });
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(4, await terminal.RunAsync(["forecast"]));
+        Assert.StartsWith("unknown:", terminal.Out, StringComparison.Ordinal);
+        using HttpResponseMessage answer = await api.SendAsync(HttpMethod.Get, "/v1/forecast?drain=n9");
+        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
+    }
+
+    private static Task<ForecastDocument> AskAsync(FakeCluster cluster, ForecastQuestion? question = null) =>
+        cluster.ForecastAsync(question ?? new(), CancellationToken.None);
+
+    private static void Do(FakeCluster cluster, Command command)
+    {
+        CommandOutcome outcome = cluster.Apply(command);
+        Assert.True(outcome.Accepted, outcome.Detail);
+    }
+
+    /// <summary>The service runs on n1, and only n2 could take it. Two nodes are in two-node mode.</summary>
+    private static FakeCluster WithService(int size)
+    {
+        var cluster = new FakeCluster
+        {
+            Nodes =
+            [
+                .. Enumerable.Range(1, size).Select(id => FakeCluster.Node((uint)id, $"n{id}", NodeState.Up, 1)
+                    with { Readiness = FenceReadiness.Ready, Voting = id <= 5 }),
+            ],
+        };
+        ClusterSettings settings = ClusterSettings.Default with { Quorum = new() { TwoNode = size == 2 } };
+        Do(cluster, new() { SettingsChange = new() { BasedOn = 1, Settings = settings.ToSettings(), Who = "ada" } });
+        cluster.RunWebService();
+        return cluster;
+    }
+}
