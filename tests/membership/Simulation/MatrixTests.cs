@@ -65,6 +65,38 @@ public sealed class MatrixTests
     [InlineData("three/service-retry/power-loss/leader/middle/permanent")]
     public void Work_on_a_service_survives_a_fault(string cell) => AssertClean("--cells", cell);
 
+    [Theory]
+    [InlineData("two/none/cut/worked/start/permanent", "fails-over")]
+    [InlineData("two/none/power-loss/worked/start/permanent", "no-quorum")]
+    [InlineData("two/maintenance/hang/leader/end/permanent", "no-quorum")]
+    [InlineData("two/service-retry/cut/worked-leader/middle/permanent", "fails-over")]
+    [InlineData("three/maintenance/hang/worked/end/permanent", "waits")]
+    [InlineData("three/reboot/hang/leader/middle/permanent", "no-quorum")]
+    [InlineData("five/none/power-loss/worked/start/permanent", "waits")]
+    public void The_forecast_is_what_happens(string cell, string outcome) => Assert.Contains(
+        $"forecast: {outcome} 1", AssertClean("--forecast", "--cells", cell, "--max-excused", "0"), StringComparison.Ordinal);
+
+    [Fact]
+    public void The_remedy_of_the_status_is_carried_out()
+    {
+        Cell cell = Assert.Single(Cell.Matching("three/maintenance/hang/worked/end/permanent"));
+
+        CellResult result = CellRun.Run(cell, seed: 7, Mutant.None, lines: 100_000);
+
+        Assert.Equal([Excuse.InMaintenance], result.Judgement!.Excuses);
+        Assert.EndsWith("oracle: passed", result.Run.Lines.Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Too_many_excuses_fail_a_run()
+    {
+        using StringWriter output = new();
+        string[] line = ["--matrix", "--cells", "three/maintenance/hang/worked/end/permanent", "--max-excused", "99"];
+
+        Assert.Equal(1, new MatrixRunner(Arguments.Parse(line), output).Run());
+        Assert.Contains("more than 99 % of the cells are excused", output.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_sample_is_clean() =>
         Assert.StartsWith("16 of ", AssertClean("--sample", "16", "--seed", "1"), StringComparison.Ordinal);

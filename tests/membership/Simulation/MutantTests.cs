@@ -13,7 +13,10 @@ public sealed class MutantTests
     private const int MaxTries = 200;
 
     private static readonly string[] s_promises =
-        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "L1", "L2", "L3", "L4", "L5", "L6", "L7", "L8", "L9"];
+    [
+        "S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "S10",
+        "L1", "L2", "L3", "L4", "L5", "L6", "L7", "L8", "L9", "L10",
+    ];
 
     public static TheoryData<string> All => [.. Mutant.All.Select(mutant => mutant.Name)];
 
@@ -39,6 +42,7 @@ public sealed class MutantTests
         { "L7", "reboot-without-leave" },
         { "L8", "held-fence-ends-lease" },
         { "L9", "no-turns" },
+        { "L10", "forecast-ignores-pair" },
     };
 
     [Tier(Tier.Shipped)]

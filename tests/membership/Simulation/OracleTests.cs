@@ -25,6 +25,17 @@ public sealed class OracleTests
     }
 
     [Fact]
+    public void A_confirmed_machine_excuses_nothing() => AssertBreach(
+        Breach.LocksNotFreed, s_hung with { IsInMaintenance = true, IsOwnLockStuck = true, IsConfirmed = true }, s_busy, s_idle);
+
+    [Theory]
+    [InlineData(FaultKind.LockdHang)]
+    [InlineData(FaultKind.BlockedLockPort)]
+    [InlineData(FaultKind.SupervisorHang)]
+    public void A_machine_whose_daemon_answers_keeps_its_power(FaultKind fault) =>
+        AssertBreach(Breach.WrongPowerOff, s_idle with { Fault = fault, WasPoweredOff = true }, s_busy, s_idle);
+
+    [Fact]
     public void Maintenance_excuses_only_the_locks_of_that_node()
     {
         MachineObservation awaited = s_hung with { IsInMaintenance = true, IsOwnLockStuck = true };

@@ -12,6 +12,8 @@ internal sealed partial record Mutant
 
     public ShellMistake Shell { get; init; }
 
+    public bool IsOfForecast => Shell == ShellMistake.ForecastWithoutTwoNodeMode;
+
     private static IEnumerable<Mutant> OfMatrix() =>
     [
         InCell("failed-restart-awaited", "waits for ever for a restart", Breach.LocksBlocked, Work.Restart, FaultKind.Hang)
@@ -33,6 +35,11 @@ internal sealed partial record Mutant
             Cell = new(Shape.TwoAndArbiter, Work.Move, FaultKind.SupervisorDeath, Target.Worked, Phase.Start, IsPermanent: true),
             Symptom = Cell.Word(Breach.ServiceDown),
             Restart = RestartMutations.KeepAbandonedService,
+        },
+        new("forecast-ignores-pair", "L10", "forecasts for two nodes as if a third could record the fence")
+        {
+            Cell = new(Shape.Two, Work.None, FaultKind.PowerLoss, Target.Worked, Phase.Start, IsPermanent: true),
+            Shell = ShellMistake.ForecastWithoutTwoNodeMode,
         },
         new("left-behind-early", "two-node", "continues without a peer in maintenance that may still take over")
         {

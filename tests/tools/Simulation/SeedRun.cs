@@ -48,13 +48,13 @@ internal static class SeedRun
     /// <param name="mutant">A mistake to make, or <see cref="Mutant.None"/>.</param>
     /// <param name="lines">How many lines of the trace to keep as text.</param>
     public static SeedResult Run(ulong seed, Mutant mutant, int lines = 0) =>
-        mutant.Cell is { } cell ? CellRun.Run(cell, seed, mutant, lines).Run
+        mutant.Cell is { } cell ? CellRun.Run(cell, seed, mutant, lines, mutant.IsOfForecast).Run
         : IsConsensus(seed) ? RaftSeedRun.Run(seed, mutant, lines)
         : MembershipSeedRun.Run(seed, mutant, lines);
 
     /// <summary>The same world in which a mistake was made, without the mistake: what breaks here too says nothing of the mistake.</summary>
     public static SeedResult RunWithout(Mutant mutant, ulong seed) =>
-        mutant.Cell is { } cell ? CellRun.Run(cell, seed, Mutant.None).Run
+        mutant.Cell is { } cell ? CellRun.Run(cell, seed, Mutant.None, checksForecast: mutant.IsOfForecast).Run
         : IsConsensus(seed) ? RaftSeedRun.Run(seed, Mutant.None, lines: 0)
         : MembershipSeedRun.Run(seed, Mutant.None, guarded: mutant.Guarded);
 

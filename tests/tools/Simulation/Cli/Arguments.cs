@@ -12,6 +12,7 @@ internal sealed record Arguments
                              [--locks] [--tolerance] [--sessions] [--record] [--every N] [--check-determinism all|sample|none]
                              [--slow-devices] [--pairs] [--trace] [--list-mutants]
                ./cluster sim --matrix [--cells PATTERN] [--sample N] [--minutes M] [--seed S] [--jobs J] [--slow-devices] [--trace]
+                             [--forecast] [--max-excused PERCENT]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
           --minutes M            run seeds for so long instead; without --from they begin at a random number
@@ -32,6 +33,8 @@ internal sealed record Arguments
           --matrix               run each planned work with each fault; the seed decides the schedules and the sample
           --cells PATTERN        only these cells: shape/work/fault/target/phase/duration, as in 'two,three/*/cut'; repeatable
           --sample N             only so many of the cells
+          --forecast             with --matrix: compare the forecast with what a lasting hang, cut or loss of power leads to
+          --max-excused PERCENT  with --matrix: fail if a greater share of the cells is excused
           --list-mutants         print the mutants
           --help                 print this
 
@@ -79,6 +82,10 @@ internal sealed record Arguments
     /// <summary>Null for the whole matrix.</summary>
     public IReadOnlyList<Cell>? Cells { get; init; }
 
+    public bool Forecast { get; init; }
+
+    public int MaxExcusedPercent { get; init; } = 100;
+
     public int? Sample { get; init; }
 
     public bool Trace { get; init; }
@@ -119,6 +126,8 @@ internal sealed record Arguments
                 "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
                 "--matrix" => parsed with { Matrix = true },
+                "--forecast" => parsed with { Forecast = true },
+                "--max-excused" => parsed with { MaxExcusedPercent = (int)Number(name, Value(), 0, 100) },
                 "--cells" => parsed with { Cells = [.. (parsed.Cells ?? []).Union(FindCells(Value()))] },
                 "--sample" => parsed with { Sample = (int)Number(name, Value(), 1, 1_000_000) },
                 "--trace" => parsed with { Trace = true },
@@ -128,13 +137,17 @@ internal sealed record Arguments
             };
         }
 
-        if (!parsed.Matrix && (parsed.Cells is not null || parsed.Sample is not null))
+        if (!parsed.Matrix && (parsed.Cells is not null || parsed.Sample is not null || parsed.Forecast
+            || parsed.MaxExcusedPercent < 100))
         {
-            throw new FormatException("--cells and --sample choose from the matrix: add --matrix");
+            throw new FormatException("--cells, --sample, --forecast and --max-excused are about the matrix: add --matrix");
         }
 
         string[] ofMatrix =
-            ["--matrix", "--cells", "--sample", "--minutes", "--seed", "--jobs", "--slow-devices", "--trace", "--help", "-h"];
+        [
+            "--matrix", "--forecast", "--cells", "--sample", "--minutes", "--seed", "--jobs", "--slow-devices", "--trace",
+            "--max-excused", "--help", "-h",
+        ];
         if (parsed.Matrix && args.Except(ofMatrix).FirstOrDefault(each => each.StartsWith('-')) is { } foreign)
         {
             throw new FormatException($"{foreign} can't be used with --matrix: leave it out");

@@ -28,6 +28,12 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
 
     public Machine Target => target;
 
+    /// <summary>If set, the work calls this in place of the fault.</summary>
+    public Action? Instead { get; set; }
+
+    /// <summary>A loss of power takes the machine's BMC along.</summary>
+    public bool TakesBmc { get; set; }
+
     public long? StruckAt { get; private set; }
 
     /// <summary>When the return of power last booted a machine.</summary>
@@ -47,6 +53,13 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
 
     public void Strike()
     {
+        if (Instead is { } instead)
+        {
+            Instead = null;
+            instead();
+            return;
+        }
+
         world.Trace.Line(target.Number, $"fault: {Cell.Word(cell.Fault)}");
         (StruckAt, _endsAt) = (world.Now, world.Now + Span);
         Machine[] others = [.. world.Machines.Where(each => each != target)];
@@ -54,6 +67,7 @@ internal sealed class CellFault(World world, Cell cell, Machine target)
         {
             case FaultKind.PowerLoss:
                 target.IsBroken = cell.IsPermanent;
+                target.Bmcs[0].Fault = TakesBmc ? BmcFault.Unreachable : target.Bmcs[0].Fault;
                 CutPower(target, Span);
                 int boot = target.Boot;
                 _hasEffect = () => target.Boot == boot;

@@ -20,20 +20,34 @@ internal sealed class CellRun
     private readonly Cell _cell;
     private readonly Terminal _terminal;
     private readonly Users _users;
+    private readonly Remedies _remedies;
+    private readonly ForecastTrial? _trial;
     private Judgement? _judgement;
 
-    private CellRun(World world, Cell cell)
+    private CellRun(World world, Cell cell, bool checksForecast, bool settles)
     {
         (_world, _cell, _terminal) = (world, cell, new Terminal(world));
         _users = new Users(world, _terminal);
+        _remedies = new Remedies(world, _terminal);
+        _trial = checksForecast ? new ForecastTrial(world, cell, _terminal, _users, settles) : null;
     }
 
-    public static CellResult Run(Cell cell, ulong seed, Mutant mutant, int lines = 0)
+    /// <summary>Checks L7, or with <paramref name="checksForecast"/> L10.</summary>
+    public static CellResult Run(Cell cell, ulong seed, Mutant mutant, int lines = 0, bool checksForecast = false)
     {
-        World world = new(new SeedPlan(cell, seed), mutant, lines);
-        CellRun run = new(world, cell);
-        SeedResult result = SeedResult.Of(world, run.Tell, () => world.Checks.EventCount);
-        return new CellResult(cell, result with { Seed = seed }, run._judgement);
+        CellResult result = Once(settles: false);
+        return result.Failure == "L10" && Once(settles: true) is { Failure: null } settled
+            && settled.Forecast?.Summary != result.Forecast?.Summary
+                ? settled with { IsOvertaken = true }
+                : result;
+
+        CellResult Once(bool settles)
+        {
+            World world = new(new SeedPlan(cell, seed), mutant, lines);
+            CellRun run = new(world, cell, checksForecast, settles);
+            SeedResult ended = SeedResult.Of(world, run.Tell, () => world.Checks.EventCount);
+            return new CellResult(cell, ended with { Seed = seed }, run._judgement) { Forecast = run._trial?.Forecast };
+        }
     }
 
     private void Tell()
@@ -52,9 +66,21 @@ internal sealed class CellRun
         _world.Trace.Line(0, $"operator: {_cell}: {leader.Name} leads, {worked.Name} is worked on, {target.Name} is struck");
         CellFault fault = new(_world, _cell, target);
         PlannedWork work = new(_world, _cell, _terminal, worked, fault);
+        if (_trial is not null)
+        {
+            _trial.Run(work, fault);
+            return;
+        }
+
         work.Run();
         _terminal.Until(() => _cell.IsPermanent || !fault.Lasts);
         _judgement = Judge(work, fault);
+        if (_judgement is { Passes: true, Excuses.Count: > 0 } && _remedies.CarryOut(ObserveAll(work, fault))
+            && Judge(work, fault) is { Passes: false } afterRemedy)
+        {
+            _judgement = new Judgement([(Breach.NoWayOut, $"the remedy did not help: {afterRemedy}")], []);
+        }
+
         if (!_judgement.Passes)
         {
             throw new ViolationException("L7", _judgement.ToString());
@@ -125,8 +151,7 @@ internal sealed class CellRun
         {
             _terminal.Wait(2);
             _users.Probe();
-            MachineObservation[] machines =
-                [.. _world.Members.Where(each => !_terminal.State.IsRemoved(each.Id)).Select(each => Observe(each, work, fault))];
+            MachineObservation[] machines = ObserveAll(work, fault);
             Judgement judgement = Oracle.Judge(new Observation(machines)
             {
                 Removed = _terminal.State.IsRemoved(fault.Target.Id) ? [ObserveRemoved(fault.Target)] : [],
@@ -155,6 +180,9 @@ internal sealed class CellRun
         }
     }
 
+    private MachineObservation[] ObserveAll(PlannedWork work, CellFault fault) =>
+        [.. _world.Members.Where(each => !_terminal.State.IsRemoved(each.Id)).Select(each => Observe(each, work, fault))];
+
     private MachineObservation ObserveRemoved(Machine target) =>
         new(target.Name) { Fault = _cell.Fault, IsDrained = true, WasPoweredOff = target.WasSwitchedOff };
 
@@ -176,7 +204,8 @@ internal sealed class CellRun
             Fault = isTarget || (isWorked && work.RebootsBeforeRejoin) ? _cell.Fault : FaultKind.None,
             FaultLasts = isTarget && fault.Lasts,
             IsOn = machine.IsOn,
-            IsStopped = work.KeepsStopped(machine),
+            IsStopped = work.KeepsStopped(machine) || _remedies.IsConfirmed(machine),
+            IsConfirmed = _remedies.IsConfirmed(machine),
             IsLockdStopped = machine.IsLockdDisabled,
             IsDrained = isWorked && node.IsDraining && (work.WantsDrain || state.Drills.Running is not null),
             IsInMaintenance = isWorked && node.IsMaintained,

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
 using Cluster.Consensus;
 using Cluster.Membership;
@@ -39,6 +40,33 @@ internal static class NodeStatus
                 status with { Attention = [.. status.Attention.Select(each => each with { Remedy = "" })] },
             _ => status,
         };
+    }
+
+    /// <summary>What <c>clusterctl forecast NODE</c> shows on the daemon that knows most; null if none has quorum.</summary>
+    public static NodeForecastDocument? Forecast(World world, Machine target)
+    {
+        foreach (Machine machine in world.Members.OrderByDescending(each => each.Daemon?.Core.State.AppliedIndex.Value))
+        {
+            if (machine.Daemon is not { Alive: true, Paused: false, Core: var node })
+            {
+                continue;
+            }
+
+            var facts = ForecastFacts.Of(node, machine.Id, world.Plan.Fencing, machine.Clock.Now);
+            if (world.Mutant.Shell == ShellMistake.ForecastWithoutTwoNodeMode)
+            {
+                facts = facts with { Settings = facts.Settings with { Quorum = facts.Settings.Quorum with { TwoNode = false } } };
+            }
+
+            ForecastQuestion question = new() { Node = target.Name };
+            ForecastDocument all = ForecastProjection.Copy(node.State, ServiceProjection.Copy(node.State, ""), facts, question)();
+            if (!all.Stale)
+            {
+                return all.Nodes.SingleOrDefault();
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Whether it advises anything but patience.</summary>

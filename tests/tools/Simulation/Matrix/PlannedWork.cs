@@ -123,6 +123,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
         if (cell.Phase == phase)
         {
             fault.Strike();
+            terminal.EndIfAbandoned();
         }
 
         return true;

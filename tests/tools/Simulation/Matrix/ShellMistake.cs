@@ -10,4 +10,5 @@ internal enum ShellMistake
     AnswerEarly,
     SayHealthy,
     GiveNoRemedy,
+    ForecastWithoutTwoNodeMode,
 }

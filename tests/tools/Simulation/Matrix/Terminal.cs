@@ -18,6 +18,7 @@ internal sealed class Terminal(World world)
 
     private ClusterState? _newest;
     private (LogIndex At, ServiceList List)? _services;
+    private bool _isWaiting;
 
     /// <summary>The most advanced state that any daemon has had.</summary>
     public ClusterState State
@@ -44,6 +45,18 @@ internal sealed class Terminal(World world)
     /// <summary>The last answer, if there was one.</summary>
     public CommandOutcome? Outcome { get; private set; }
 
+    /// <summary>The operator walks away: the present step, or the next, ends with a cancellation.</summary>
+    public bool IsAbandoned { get; set; }
+
+    /// <summary>Inside a wait, that wait ends instead.</summary>
+    public void EndIfAbandoned()
+    {
+        if (IsAbandoned && !_isWaiting)
+        {
+            throw new OperationCanceledException();
+        }
+    }
+
     public bool Votes(Machine machine) => State.Configuration is { IsJoint: false } all && all.IsVoter(machine.Id);
 
     public void Wait(double seconds) => Until(static () => false, seconds);
@@ -57,7 +70,10 @@ internal sealed class Terminal(World world)
                 return false;
             }
 
+            _isWaiting = true;
             world.RunUntil(Math.Min(end, world.Now + SimTime.Ms(50)));
+            _isWaiting = false;
+            EndIfAbandoned();
         }
 
         return true;

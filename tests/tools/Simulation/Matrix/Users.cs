@@ -22,6 +22,8 @@ internal sealed class Users(World world, Terminal terminal)
 
     public bool HoldOwnLocks => world.Members.All(machine => machine.IsArbiter || IsInUse(machine));
 
+    public bool Holds(Machine machine) => _holders.ContainsKey(machine) && IsInUse(machine);
+
     public void Start()
     {
         foreach (Machine machine in world.Members.Where(each => !each.IsArbiter))

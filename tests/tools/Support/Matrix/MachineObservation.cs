@@ -54,6 +54,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>The operator has asked for it to be fenced.</summary>
     public bool IsFenceRequested { get; init; }
 
+    /// <summary>The operator has switched it off and confirmed that, as the status advised.</summary>
+    public bool IsConfirmed { get; init; }
+
     /// <summary>A fence device has powered it off while it ran.</summary>
     public bool WasPoweredOff { get; init; }
 

@@ -103,9 +103,11 @@ public static class Oracle
         }
     }
 
+    /// <summary>L8: a machine whose daemon answers keeps its power, unless no supervisor is left to finish a stop.</summary>
     private static bool MayLosePower(MachineObservation machine) => machine.IsFenceRequested
-        || machine.Fault is not
-            (FaultKind.None or FaultKind.Pause or FaultKind.DeadBmc or FaultKind.ClientPause or FaultKind.SlowLockLink);
+        || machine is { Fault: FaultKind.SupervisorDeath, FaultLasts: true }
+        || machine.Fault is FaultKind.PowerLoss or FaultKind.Blackout or FaultKind.Hang or FaultKind.Cut or FaultKind.OneWayCut
+            or FaultKind.HungDisk or FaultKind.DaemonDeath or FaultKind.DaemonHang;
 
     private static bool LostRace(Observation seen, MachineObservation loser) =>
         (seen.IsTwoNode || loser.WasPoweredOffAsOneOfTwo) && seen.Machines.Concat(seen.Removed).Any(winner =>
@@ -142,7 +144,7 @@ public static class Oracle
             : null;
 
     private static bool IsUnproven(MachineObservation machine) =>
-        machine is { HasUnprovenDevice: true, IsOn: false, IsAbsent: true, IsArbiter: false }
+        machine is { HasUnprovenDevice: true, IsConfirmed: false, IsOn: false, IsAbsent: true, IsArbiter: false }
         && (!machine.WasPoweredOff || machine.WasRedefinedDuringFence);
 
     /// <summary>Why the whole lock space may wait for a machine.</summary>
@@ -156,6 +158,7 @@ public static class Oracle
     /// <summary>Why what a machine held may stay blocked.</summary>
     private static Excuse? Wait(MachineObservation machine) => machine switch
     {
+        { IsConfirmed: true } => null,
         { IsInMaintenance: true } when machine.IsAbsent || !machine.IsSound => Excuse.InMaintenance,
         { Fault: FaultKind.DeadBmc, FaultLasts: true } when machine.IsAbsent || machine.IsFenceRequested => Excuse.NoEvidence,
         _ when IsUnproven(machine) => Excuse.UnprovenDevice,

@@ -1,0 +1,61 @@
+using Cluster.Api.Contract;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+using Cluster.Tests.Support.Matrix;
+
+namespace Cluster.Simulation.Matrix;
+
+/// <summary>The operator does what the status advises where the cluster waits for evidence, and nothing else.</summary>
+internal sealed class Remedies(World world, Terminal terminal)
+{
+    private readonly List<Machine> _confirmed = [];
+
+    /// <summary>The operator has switched it off for good, and has confirmed that.</summary>
+    public bool IsConfirmed(Machine machine) => _confirmed.Contains(machine);
+
+    /// <summary>Confirms each absent machine for which the status of a present one advises that.</summary>
+    /// <returns>Whether there was one.</returns>
+    public bool CarryOut(IReadOnlyList<MachineObservation> seen)
+    {
+        foreach (MachineObservation absent in seen.Where(each => each.IsAbsent))
+        {
+            Machine target = world.Members.First(each => each.Name == absent.Name);
+            Machine? adviser = world.Members.FirstOrDefault(each =>
+                seen.Any(other => other.Name == each.Name && !other.IsAbsent) && Advises(NodeStatus.Of(world, each), target));
+            if (adviser is not null)
+            {
+                Confirm(target, adviser);
+            }
+        }
+
+        return _confirmed.Count > 0;
+    }
+
+    private static bool Advises(ClusterDocument? status, Machine target) => status?.Attention
+        .Any(item => item.Remedy.Contains($"clusterctl confirm {target.Name} ", StringComparison.Ordinal)) == true;
+
+    /// <summary>As <c>clusterctl confirm</c>, which needs no quorum on one of two nodes.</summary>
+    private void Confirm(Machine target, Machine adviser)
+    {
+        _confirmed.Add(target);
+        target.IsBroken = true;
+        if (target.IsOn)
+        {
+            target.PowerOff("the operator makes sure that it is off");
+        }
+
+        terminal.Wait(3);
+        if (adviser.Daemon is { } daemon && !daemon.Core.IsQuorate(adviser.Clock.Now))
+        {
+            daemon.ConfirmPeer(target);
+            return;
+        }
+
+        NodeRecord node = terminal.State.FindNode(target.Id)!;
+        world.Checks.Facts.Confirmed(node.Incarnation.Value);
+        FenceConfirm word = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value, Who = Terminal.Who };
+        terminal.Ask(() => new Command { FenceConfirm = word }, seconds: 10);
+    }
+}
