@@ -24,6 +24,17 @@ internal sealed class MemberInspections(MemberSessions sessions)
     public Task<string> AskJoinerAsync(MemberSession joiner, ulong request, string question, CancellationToken cancellation) =>
         PutAsync(joiner.Connection, new Inspect { JoinRequest = request, Question = question }, cancellation);
 
+    /// <summary>
+    /// Asks a member's process about no member, which every release of the client library answers without running the
+    /// application's code. False: the process is connected, and has not answered before the token was signalled.
+    /// </summary>
+    public async Task<bool> AnswersOrIsAwayAsync(MemberId member, CancellationToken cancellation)
+    {
+        Task asked = PutAsync(sessions.FindConnection(member), new Inspect(), cancellation);
+        await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !asked.IsCanceled;
+    }
+
     /// <summary>An answer came; one that nobody waits for is dropped.</summary>
     public void Take(MemberConnection from, Inspected inspected)
     {

@@ -73,6 +73,10 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     public Task<string> InspectAsync(MemberId member, string question, CancellationToken cancellation) =>
         _inspections.AskAsync(member, question, cancellation);
 
+    /// <inheritdoc cref="MemberInspections.AnswersOrIsAwayAsync"/>
+    public Task<bool> AnswersOrIsAwayAsync(MemberId member, CancellationToken cancellation) =>
+        _inspections.AnswersOrIsAwayAsync(member, cancellation);
+
     /// <inheritdoc cref="MemberInspections.AskJoinerAsync"/>
     public Task<string> AskJoinerAsync(MemberSession joiner, ulong request, string question, CancellationToken cancellation) =>
         _inspections.AskJoinerAsync(joiner, request, question, cancellation);

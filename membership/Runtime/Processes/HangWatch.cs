@@ -11,7 +11,8 @@ namespace Cluster.Runtime.Processes;
 /// Ends the processes of hung members. It counts its own rounds and reads no clock, so a pause of the machine counts as one
 /// second (L5). Nor does time without a lease count: no successor could join, and a lock server's clients would lose their locks.
 /// </summary>
-internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisposable
+internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender, Func<MemberId, CancellationToken, Task<bool>> answers)
+    : IDisposable
 {
     /// <summary>Until then the node's loop is not woken to ask about a member.</summary>
     private const int QuietRounds = 3;
@@ -119,7 +120,9 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisp
         }
 
         lapse.Seconds++;
-        lapse.IdleSeconds += ProcessFacts.IsBusy(hung.Process) ? 0 : 1;
+        bool hasFullPool = hung.IsApplication && lapse.Pool.IsFull(
+            ProcessFacts.WakeUpsOf(hung.Process, FullPoolCheck.ReaderThread), end => answers(member, end));
+        lapse.IdleSeconds += hasFullPool || ProcessFacts.IsBusy(hung.Process) ? 0 : 1;
         if (hung.IsDue(lapse.Seconds, lapse.IdleSeconds) && _members.TryGetValue(member, out Lapse? latest) && latest == lapse)
         {
             End(member, hung.Process, hung.IsAskedFirst);
@@ -142,6 +145,8 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender) : IDisp
     private sealed class Lapse(string group)
     {
         public string Group => group;
+
+        public FullPoolCheck Pool { get; } = new();
 
         public int Rounds { get; set; }
 

@@ -27,11 +27,14 @@ internal sealed record HungMember(ProcessIdentity Process, string Kind, bool IsK
     /// <summary>A lockd that woke up to SIGTERM would exit with 0, and systemd would not replace it.</summary>
     public bool IsAskedFirst => Kind != LockServer;
 
+    /// <summary>Whether the process is a user's, whose own work may keep its member from reporting.</summary>
+    public bool IsApplication => !IsKernelHeld && Kind is not (LockServer or ServiceNames.SupervisorKind);
+
     /// <summary>For how long it may be hung without using the CPU; null if it is never ended.</summary>
     public TimeSpan? IdleLimit => this switch
     {
         { IsKernelHeld: false, Policy.LateMember: LateMember.Fence } => null,
-        { IsKernelHeld: true } or { Kind: LockServer or ServiceNames.SupervisorKind } => TimeSpan.FromSeconds(OwnProgramSeconds),
+        { IsApplication: false } => TimeSpan.FromSeconds(OwnProgramSeconds),
         _ => Policy.KillAfter > TimeSpan.Zero ? Policy.KillAfter : null,
     };
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.Client.Processes;
 using Cluster.Linux;
 
@@ -21,6 +22,21 @@ internal static class ProcessFacts
         }
 
         return id > 0;
+    }
+
+    /// <summary>How often its threads of this name have gone to sleep; null if it has none, or /proc hides them.</summary>
+    public static long? WakeUpsOf(ProcessIdentity process, string threadName)
+    {
+        const string Field = "voluntary_ctxt_switches:";
+        long[] counts =
+        [
+            .. (BestEffort.Read(() => Directory.GetDirectories($"/proc/{process.Id}/task")) ?? [])
+                .Where(thread => ProcessStat.TryRead(thread)?.Name == threadName)
+                .SelectMany(thread => BestEffort.Read(() => File.ReadAllLines($"{thread}/status")) ?? [])
+                .Where(line => line.StartsWith(Field, StringComparison.Ordinal))
+                .Select(line => long.Parse(line.AsSpan(Field.Length), CultureInfo.InvariantCulture)),
+        ];
+        return counts.Length == 0 ? null : counts.Sum();
     }
 
     /// <summary>
