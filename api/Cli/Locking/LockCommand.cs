@@ -153,9 +153,12 @@ internal sealed class LockCommand(CliConsole console)
             !result.GetValue(_close) || !result.GetValue(_pidNamespace),
             "--close and --pid-namespace exclude each other. Remove one.");
         Require(result.GetValue(_conflictCode) is >= 0 and <= 255, "--conflict-exit-code must be from 0 to 255.");
+        string inherited = Choose(null, SpaceVariable, DefaultSpace);
+        string space = result.GetValue(_space) ?? inherited;
+        string? replaced = result.GetValue(_space) is null ? SpaceChange.Replaced(inherited, console.Environment) : null;
         return new LockJob(
             Choose(result.GetValue(_socket), SocketVariable, DefaultSocket),
-            Choose(result.GetValue(_space), SpaceVariable, DefaultSpace),
+            space,
             LockNames.ResourceOf(name),
             ReadMode(result),
             command)
@@ -163,6 +166,10 @@ internal sealed class LockCommand(CliConsole console)
             Timeout = result.GetValue(_noWait) ? TimeSpan.Zero
                 : timeout is not null ? _timeout.Read(result)
                 : Timeout.InfiniteTimeSpan,
+            SpaceChange = SpaceChange.For(space, inherited, console.Environment),
+            Warning = replaced is null ? null
+                : $"Locking in '{space}', the lock space of an enclosing 'clusterctl lock'. Without that, this command would "
+                    + $"lock in '{replaced}', and not exclude this one. Give --space.",
             KillAfter = _killAfter.Read(result),
             Linger = _linger.Read(result),
             LeavesRest = result.GetValue(_close),

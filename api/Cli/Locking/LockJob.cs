@@ -28,6 +28,12 @@ internal sealed record LockJob(string Socket, string Space, string Name, LockMod
     /// <summary>The shell that runs the command's one word; null if the command is a program.</summary>
     public required string? Shell { get; init; }
 
+    /// <summary>See <see cref="Locking.SpaceChange"/>.</summary>
+    public string? SpaceChange { get; init; }
+
+    /// <summary>What to print before the lock is taken, if anything.</summary>
+    public string? Warning { get; init; }
+
     public required bool IsVerbose { get; init; }
 
     public required int ConflictExitCode { get; init; }

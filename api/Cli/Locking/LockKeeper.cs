@@ -189,6 +189,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink? link, TextWriter error
             ("CLUSTER_LOCK_TOKEN", held.Token.Value.ToString(CultureInfo.InvariantCulture)),
             ("CLUSTER_LOCK_NAME", job.Name),
             ("CLUSTER_LOCK_MODE", held.Mode.ToString()),
+            (SpaceChange.Variable, job.SpaceChange),
             (LockCommand.SocketVariable, Path.GetFullPath(job.Socket)),
             (LockCommand.SpaceVariable, job.Space));
         try

@@ -45,6 +45,11 @@ internal sealed class LockTaker(LockJob job, KeeperLink? link, Action<string> wa
     /// <exception cref="CliException">A conflict or an outage, with its exit code.</exception>
     public async Task<HeldLock> TakeAsync(CancellationToken cancellation)
     {
+        if (job.Warning is { } warning)
+        {
+            warn(warning);
+        }
+
         try
         {
             Client = await ConnectAsync(cancellation).ConfigureAwait(false);

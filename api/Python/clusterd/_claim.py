@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from typing import NamedTuple
 
-from ._errors import LockBusyError, UnavailableError
+from ._errors import LockBusyError, RefusedError, UnavailableError
 from ._link import is_green
 from ._request import Mode, Request, Watch, are_compatible
 from ._runner import INHERITED, RUNNERS, Runner, runner_for
@@ -38,13 +38,14 @@ def _may_be_released_elsewhere(request: Request) -> bool:
 
 
 class Terms(NamedTuple):
-    owner: object
+    refusal: str | None
     address: Address
     connect_timeout: float
     name: str
     mode: Mode
     timeout: float | None
     on_lost: Callable[[str], object] | None
+    on_lost_in_child: bool
 
 
 class Claim:
@@ -82,7 +83,7 @@ class Claim:
             yield from self._ask(time.monotonic() + seconds, is_try=True)
 
     def _validate(self) -> None:
-        _, _, _, name, mode, timeout, on_lost = self._terms
+        refusal, _, _, name, mode, timeout, on_lost, _ = self._terms
         if not isinstance(name, str):
             raise TypeError(f"the lock name {name!r} must be a str")
         if not 1 <= len(name.encode()) <= _MAX_NAME_BYTES:
@@ -93,6 +94,8 @@ class Claim:
             raise ValueError(f"the timeout {timeout} must be 0 or more seconds, or None")
         if on_lost is not None and not callable(on_lost):
             raise TypeError(f"on_lost must be a function, not {on_lost!r}")
+        if refusal:
+            raise RefusedError(f"cannot take lock '{name}': {refusal}")
 
     def _refuse_deadlock(self, own: Request) -> None:
         def is_in_way(other: Request) -> bool:
@@ -114,13 +117,14 @@ class Claim:
 
     def _ask(self, deadline: float | None, is_try: bool) -> Steps:
         """Leaves no `current` if the deadline of a wait passes."""
-        owner, address, connect_timeout, name, mode, _, on_lost = self._terms
+        _, address, connect_timeout, name, mode, _, on_lost, on_lost_in_child = self._terms
         away_since = None
         while True:
-            runner = runner_for(owner, address)
+            runner = runner_for(address)
             number = next(runner.session.numbers)
             request = Request(number, name, mode, encode_take(number, name.encode(), mode, is_try))
             request.is_try, request.on_lost, request.loop = is_try, on_lost, self._loop
+            request.tells_children = on_lost_in_child
             request.connect_timeout, request.away_since = connect_timeout, away_since
             request.watch = watch = Watch(self._anchor(), runner.table.on_freed)
             watch.buffer, watch.number = getattr(self._anchor(), "obj", None), number

@@ -38,6 +38,7 @@ class Request:
     is_released = False
     is_try = False
     on_lost: Callable[[str], object] | None = None
+    tells_children = False  # Whether on_lost is called in a forked child too.
     loop: object = None  # If a coroutine has asked.
     release_frame = b""
     connect_timeout = 0.0

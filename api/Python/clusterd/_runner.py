@@ -5,7 +5,6 @@ from __future__ import annotations
 import _thread
 import atexit
 import contextlib
-import inspect
 import os
 import sys
 import time
@@ -22,13 +21,9 @@ from ._wire import Address, encode, frame
 
 _CALLBACK_TIMEOUT_S = 1.0
 
-# Their children run a program or a function of their own, and never return into the holder's code.
-_SPAWNERS = {"asyncio", "billiard", "multiprocess", "multiprocessing", "os", "socketserver", "subprocess"}
-_GREEN = {"eventlet", "gevent"}
-
 RUNNERS: set[Runner] = set()
 INHERITED: set[Runner] = set()
-_by_owner: dict[tuple[object, Address], Runner] = {}
+_by_address: dict[Address, Runner] = {}
 _threads: set[int] = set()
 
 
@@ -91,22 +86,21 @@ class Runner:
         self.table.bell = None
         RUNNERS.discard(self)
         INHERITED.discard(self)
-        for key, runner in _by_owner.copy().items():
+        for key, runner in _by_address.copy().items():
             if runner is self:
-                _by_owner.pop(key, None)
+                _by_address.pop(key, None)
 
 
-def runner_for(owner: object, address: Address) -> Runner:
-    """The session of one `Locks`. If threads race here, two of them may share a session, which is as safe."""
+def runner_for(address: Address) -> Runner:
+    """The session of all `Locks` with this address. If threads race here, there may be two for a while, which is as safe."""
     # At the interpreter's exit threads run no more, and a finalizer on a session's thread would wait for itself.
     if not sys.is_finalizing() and _thread.get_ident() not in _threads:
-        key = owner, address
-        runner = _by_owner.get(key)
+        runner = _by_address.get(address)
         if not runner or runner.table.is_retired or runner.table.process != os.getpid():
             _disown()
-            if runner and _by_owner.get(key) is runner:
-                _by_owner.pop(key, None)
-            runner = _by_owner.setdefault(key, _take_unused(key) or Runner(address))
+            if runner and _by_address.get(address) is runner:
+                _by_address.pop(address, None)
+            runner = _by_address.setdefault(address, Runner(address))
         try:
             runner.start()
             return runner
@@ -117,16 +111,6 @@ def runner_for(owner: object, address: Address) -> Runner:
                 raise UnavailableError(f"cannot open a session with lockd: {error}") from error
     RUNNERS.add(runner := Runner(address, has_thread=False))
     return runner
-
-
-def _take_unused(wanted: tuple[object, Address]) -> Runner | None:
-    # A program that makes a `Locks` for each lock must not collect connections.
-    for key, runner in _by_owner.copy().items():
-        if key[1] == wanted[1] and not runner.table.is_retired and not runner.table.in_use():
-            if key != wanted:
-                _by_owner.pop(key, None)
-            return runner
-    return None
 
 
 def _disown() -> list[Request]:
@@ -152,19 +136,12 @@ def _disown() -> list[Request]:
 
 def _after_fork() -> None:
     _threads.clear()
-    lost = _disown()
-    caller, module = inspect.currentframe(), ""
-    while caller and (caller := caller.f_back):
-        module = str(caller.f_globals.get("__name__"))
-        if module.partition(".")[0] not in _GREEN or module.endswith(".subprocess"):
-            break
-    # A callback is written to stop the holder's work. In a worker it would stop work that the parent's lock still protects.
-    if module.partition(".")[0] not in _SPAWNERS | _GREEN:
-        for request in lost:
-            if is_green():
-                request.run_on_lost()  # The hub is not ready for the child yet.
-            else:
-                request.call_on_lost(_CALLBACK_TIMEOUT_S)  # A daemon forks again at once, which would cut the callback short.
+    # on_lost is written to stop the holder's work. In a child it could stop work that the parent's lock still protects.
+    for request in [each for each in _disown() if each.tells_children]:
+        if is_green():
+            request.run_on_lost()  # The hub is not ready for the child yet.
+        else:
+            request.call_on_lost(_CALLBACK_TIMEOUT_S)  # A daemon forks again at once, which would cut the callback short.
 
 
 def _after_exec() -> None:

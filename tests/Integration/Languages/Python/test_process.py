@@ -84,15 +84,16 @@ class ProcessTests(unittest.TestCase):
                 steps.append("in")
                 time.sleep(0.01)
                 steps.append("out")
-            with locks.lock("green", on_lost=lambda _: print("lost")):
+            with locks.lock("green", on_lost=lambda _: print("lost"), on_lost_in_child=True):
                 with contextlib.suppress({module}.Timeout), {module}.Timeout(0.05):
                     locks.acquire("green")
-                subprocess.run(["true"], check=True)
                 if not (child := os.fork()):
                     with locks.lock("of the child"):
                         time.sleep(0.3)
                     os._exit(0)
                 print(os.waitpid(child, 0)[1], is_busy("green"))
+            with locks.lock("green", on_lost=lambda _: print("lost")):
+                subprocess.run(["true"], check=True)
             for each in [support.in_thread(step) for _ in range(5)]:
                 each.result()
             print(steps == ["in", "out"] * 5)
