@@ -102,8 +102,8 @@ public abstract class HeldLock : IAsyncDisposable
     /// Asked with <see cref="LockFlags.NoQueue"/>, and it cannot be granted now.
     /// </exception>
     /// <exception cref="LockTimeoutException">
-    /// Not granted within the timeout; the old mode is held. Comes later when the resource's master can't be asked then, as it may
-    /// have granted the conversion.
+    /// Not granted within the timeout; the old mode is held. If the resource's master is silent, it comes half a second later,
+    /// as does a cancellation. Only a conversion that may give up some of the old mode waits for that master's answer.
     /// </exception>
     /// <exception cref="LockDeadlockException">Holders wait for each other; the old mode is held.</exception>
     /// <exception cref="ValueBlockException">

@@ -13,7 +13,8 @@ namespace Cluster.Locks.DistributedLock;
 /// <remarks>
 /// A lock and the reader-writer lock of the same name are one resource, named by <see cref="ResourceNames.For(string)"/>. Read,
 /// upgradeable and write locks are its modes CR, PW and EX. Acquiring throws <see cref="LockdConnectException"/> if lockd can't
-/// be reached, and <see cref="LockLostException"/> if the session ends meanwhile.
+/// be reached in time, <see cref="LockSpaceUnavailableException"/> if the lock space does not answer, and
+/// <see cref="LockLostException"/> if the session ends meanwhile.
 /// </remarks>
 public sealed class ClusterSynchronizationProvider :
     IDistributedLockProvider,
@@ -24,23 +25,39 @@ public sealed class ClusterSynchronizationProvider :
 {
     private readonly SessionSource _sessions;
 
-    /// <summary>Uses this node's lockd. Connects when the first lock is acquired, and again after a session has ended.</summary>
+    /// <summary>
+    /// Uses the lock space "default" of this node's lockd. Earlier releases did so whatever the environment held, and their locks
+    /// must exclude these. So <c>$CLUSTER_LOCKD_SOCKET</c> counts only on a machine without /run/lockd, and another lock space in
+    /// <c>$CLUSTER_LOCK_SPACE</c> only causes a warning on standard error.
+    /// </summary>
+    public ClusterSynchronizationProvider()
+        : this(LockdAddress.DefaultSpace)
+    {
+        if (Environment.GetEnvironmentVariable(LockdAddress.SpaceVariable) is { Length: > 0 } other and not "default")
+        {
+            Console.Error.WriteLine(
+                $"warning: {nameof(ClusterSynchronizationProvider)} uses lock space 'default', but {LockdAddress.SpaceVariable} "
+                + $"is '{other}', so its locks do not exclude those of other clients; pass the lock space to its constructor");
+        }
+    }
+
+    /// <summary>Uses this node's lockd through a <see cref="ClusterLocks"/> of its own.</summary>
     /// <param name="space">The lock space.</param>
-    /// <param name="socketPath">The client socket of lockd.</param>
+    /// <param name="socketPath">The client socket of lockd. For the default, see the constructor without arguments.</param>
     public ClusterSynchronizationProvider(string space = "default", string socketPath = "/run/lockd/lockd.sock")
     {
         ArgumentException.ThrowIfNullOrEmpty(space);
         ArgumentException.ThrowIfNullOrEmpty(socketPath);
-        _sessions = new SessionSource(() => new SharedSession(ConnectAsync(), isOwned: true));
-
-        async Task<ILockSpace> ConnectAsync() => await LockdClient.ConnectAsync(socketPath, space).ConfigureAwait(false);
+        bool asksEnvironment = socketPath == LockdAddress.DefaultSocket && !Directory.Exists(Path.GetDirectoryName(socketPath));
+        ClusterLocksOptions options = new() { Space = space, SocketPath = asksEnvironment ? null : socketPath };
+        _sessions = new SessionSource(new ClusterLocks(options), isOwned: true);
     }
 
     /// <summary>Uses a lock space of either manager. It remains the caller's, who disposes it after all handles.</summary>
     public ClusterSynchronizationProvider(ILockSpace space)
     {
         ArgumentNullException.ThrowIfNull(space);
-        _sessions = new SessionSource(() => new SharedSession(Task.FromResult(space), isOwned: false));
+        _sessions = new SessionSource(space, isOwned: false);
     }
 
     /// <inheritdoc/>

@@ -1,14 +1,22 @@
+using System.Diagnostics;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Contract.Coordination;
+using Cluster.Threading;
 using Medallion.Threading;
 
 namespace Cluster.Locks.DistributedLock;
 
 /// <summary>A held lock or permit. It has no finalizer: an unreachable handle does not prove that its work is over.</summary>
-internal sealed class FencedHandle(HeldLock held, SharedSession session) : IDistributedLockUpgradeableHandle
+/// <param name="locks">One, or the two of a name with '#'. The first has the token.</param>
+internal sealed class FencedHandle(HeldLock[] locks) : IDistributedLockUpgradeableHandle
 {
+    // With a silent master, half an upgrade is undone in the background after this.
+    private static readonly TimeSpan s_backTimeout = TimeSpan.FromSeconds(1);
+
     // Its own source, so that the session's later end is not signalled to the user of a disposed handle.
-    private readonly CancellationTokenSource _lost = CancellationTokenSource.CreateLinkedTokenSource(held.Lost);
+    private readonly CancellationTokenSource _lost =
+        CancellationTokenSource.CreateLinkedTokenSource(locks[0].Lost, locks[^1].Lost);
+
     private int _disposed;
 
     public CancellationToken HandleLostToken
@@ -16,7 +24,7 @@ internal sealed class FencedHandle(HeldLock held, SharedSession session) : IDist
         get
         {
             ThrowIfDisposed();
-            return held.Lost.IsCancellationRequested ? held.Lost : _lost.Token;
+            return Array.Find(locks, each => each.Lost.IsCancellationRequested)?.Lost ?? _lost.Token;
         }
     }
 
@@ -25,7 +33,7 @@ internal sealed class FencedHandle(HeldLock held, SharedSession session) : IDist
         get
         {
             ThrowIfDisposed();
-            return held.Token;
+            return locks[0].Token;
         }
     }
 
@@ -33,9 +41,9 @@ internal sealed class FencedHandle(HeldLock held, SharedSession session) : IDist
     {
         TimeSpan limit = Waits.Checked(timeout);
         ThrowIfDisposed();
-        return held.Mode == LockMode.PW
+        return locks[^1].Mode == LockMode.PW
             ? ConvertAsync(limit, cancellationToken)
-            : throw new InvalidOperationException($"'{held.Resource}' is no upgradeable read lock; upgrade it only once");
+            : throw new InvalidOperationException($"'{locks[^1].Resource}' is no upgradeable read lock; upgrade it only once");
     }
 
     public ValueTask UpgradeToWriteLockAsync(TimeSpan? timeout, CancellationToken cancellationToken)
@@ -44,9 +52,9 @@ internal sealed class FencedHandle(HeldLock held, SharedSession session) : IDist
 
         async ValueTask OrThrowAsync(ValueTask<bool> attempt)
         {
-            if (!await attempt.ConfigureAwait(false))
+            if (!await attempt.On(Lanes.Callers))
             {
-                throw Waits.TimedOut(held.Resource);
+                throw Waits.TimedOut(locks[^1].Resource);
             }
         }
     }
@@ -62,8 +70,10 @@ internal sealed class FencedHandle(HeldLock held, SharedSession session) : IDist
         if (Interlocked.Exchange(ref _disposed, 1) == 0)
         {
             _lost.Dispose();
-            await held.DisposeAsync().ConfigureAwait(false);
-            await session.RemoveUserAsync().ConfigureAwait(false);
+            for (int index = locks.Length - 1; index >= 0; index--)
+            {
+                await locks[index].DisposeAsync().On(Lanes.Callers);
+            }
         }
     }
 
@@ -71,14 +81,26 @@ internal sealed class FencedHandle(HeldLock held, SharedSession session) : IDist
 
     private async ValueTask<bool> ConvertAsync(TimeSpan timeout, CancellationToken cancellation)
     {
+        long started = Stopwatch.GetTimestamp();
         try
         {
-            return await held.TryConvertAsync(LockMode.EX, timeout, cancellation).ConfigureAwait(false);
+            return await locks[0].TryConvertAsync(LockMode.EX, timeout, cancellation).On(Lanes.Callers)
+                && (locks.Length == 1
+                    || await locks[1].TryConvertAsync(LockMode.EX, Waits.Left(timeout, started), cancellation).On(Lanes.Callers));
         }
         catch (LockDeadlockException e)
         {
             throw new DeadlockException(e.Message, e);
         }
+        finally
+        {
+            if (locks[0].Mode != locks[^1].Mode)
+            {
+                await ConvertBackAsync().Within(Lanes.Callers, s_backTimeout, CancellationToken.None).EndOn(Lanes.Callers);
+            }
+        }
+
+        async Task ConvertBackAsync() => await locks[0].ConvertAsync(LockMode.PW, null, CancellationToken.None).On(Lanes.Callers);
     }
 
     private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Contract.Coordination;
+using Cluster.Threading;
 using Medallion.Threading;
 
 namespace Cluster.Locks.DistributedLock;
@@ -12,7 +14,9 @@ internal sealed class FencedLock(SessionSource sessions, string name) : IDistrib
 {
     private static readonly LockRequestOptions s_options = new() { NoNoticeTimeout = true };
 
-    private readonly string _resource = ResourceNames.For(name);
+    // Earlier releases lock only a hash of a name with '#', and all other clients the name itself. So this takes both, in order.
+    private readonly string[] _resources =
+        ResourceNames.For(name) is var hash && hash != name && ResourceName.TryCreate(name, out _) ? [hash, name] : [hash];
 
     public string Name { get; } = name;
 
@@ -75,8 +79,35 @@ internal sealed class FencedLock(SessionSource sessions, string name) : IDistrib
         where T : class
     {
         TimeSpan limit = Waits.Checked(timeout);
-        return sessions
-            .TryAcquireAsync(space => space.TryLockAsync(_resource, mode, limit, s_options, cancellation), cancellation)
-            .OrNull<T>();
+        return sessions.TryAcquireAsync(space => TakeAllAsync(space, mode, limit, cancellation), cancellation).OrNull<T>();
+    }
+
+    private async ValueTask<HeldLock[]?> TakeAllAsync(
+        ILockSpace space, LockMode mode, TimeSpan timeout, CancellationToken cancellation)
+    {
+        long started = Stopwatch.GetTimestamp();
+        List<HeldLock> taken = [];
+        try
+        {
+            foreach (string resource in _resources)
+            {
+                TimeSpan left = taken.Count == 0 ? timeout : Waits.Left(timeout, started);
+                if (await space.TryLockAsync(resource, mode, left, s_options, cancellation).On(Lanes.Callers) is not { } held)
+                {
+                    return null;
+                }
+
+                taken.Add(held);
+            }
+
+            return [.. taken];
+        }
+        finally
+        {
+            if (taken.Count == 1 && _resources.Length > 1)
+            {
+                await taken[0].UnlockAsync().On(Lanes.Callers);
+            }
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Cluster.Locks.Contract.Coordination;
+using Cluster.Threading;
 using Medallion.Threading;
 
 namespace Cluster.Locks.DistributedLock;
@@ -14,8 +15,10 @@ internal sealed class FencedSemaphore(SessionSource sessions, string name, int m
     {
         TimeSpan limit = Waits.Checked(timeout);
         return sessions.TryAcquireAsync(
-            space => new CountingSemaphore(space, name, maxCount).TryAcquireAsync(limit, cancellationToken), cancellationToken)
-            .OrNull<IDistributedSynchronizationHandle>();
+            async space =>
+                await new CountingSemaphore(space, name, maxCount).TryAcquireAsync(limit, cancellationToken).On(Lanes.Callers)
+                    is { } permit ? [permit] : null,
+            cancellationToken).OrNull<IDistributedSynchronizationHandle>();
     }
 
     public ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>

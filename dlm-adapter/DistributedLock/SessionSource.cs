@@ -1,26 +1,30 @@
 using Cluster.Locks.Contract;
+using Cluster.Threading;
 using Medallion.Threading;
 
 namespace Cluster.Locks.DistributedLock;
 
-/// <summary>Acquires locks in a provider's present session, and replaces one that has ended.</summary>
-internal sealed class SessionSource(Func<SharedSession> open)
+/// <summary>Acquires a provider's locks. An owned lock space is disposed when the provider is, and no acquisition runs.</summary>
+internal sealed class SessionSource(ILockSpace space, bool isOwned)
 {
     private readonly Lock _gate = new();
-    private SharedSession? _current;
+    private int _users = 1;
     private bool _isClosed;
 
     /// <summary>Null if <paramref name="take"/> gets no lock.</summary>
     public async ValueTask<FencedHandle?> TryAcquireAsync(
-        Func<ILockSpace, ValueTask<HeldLock?>> take, CancellationToken cancellation)
+        Func<ILockSpace, ValueTask<HeldLock[]?>> take, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        SharedSession session = Use();
-        HeldLock? held = null;
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, typeof(ClusterSynchronizationProvider));
+            _users++;
+        }
+
         try
         {
-            held = await take(await session.Space.WaitAsync(cancellation).ConfigureAwait(false)).ConfigureAwait(false);
-            return held is null ? null : new FencedHandle(held, session);
+            return await take(space).On(Lanes.Callers) is { } held ? new FencedHandle(held) : null;
         }
         catch (LockDeadlockException e)
         {
@@ -28,37 +32,21 @@ internal sealed class SessionSource(Func<SharedSession> open)
         }
         finally
         {
-            if (held is null)
-            {
-                await session.RemoveUserAsync().ConfigureAwait(false);
-            }
+            _ = RemoveUserAsync(closes: false);
         }
     }
 
-    public Task CloseAsync()
+    public Task CloseAsync() => RemoveUserAsync(closes: true);
+
+    private Task RemoveUserAsync(bool closes)
     {
-        SharedSession? last;
+        bool isLast;
         lock (_gate)
         {
-            (last, _current, _isClosed) = (_current, null, true);
+            isLast = !(closes && _isClosed) && --_users == 0;
+            _isClosed |= closes;
         }
 
-        return last?.RemoveUserAsync() ?? Task.CompletedTask;
-    }
-
-    private SharedSession Use()
-    {
-        lock (_gate)
-        {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(ClusterSynchronizationProvider));
-            if (_current is null or { HasEnded: true })
-            {
-                _ = _current?.RemoveUserAsync();
-                _current = open();
-            }
-
-            _current.AddUser();
-            return _current;
-        }
+        return isLast && isOwned ? space.DisposeAsync().AsTask() : Task.CompletedTask;
     }
 }

@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using Cluster.Threading;
+
 namespace Cluster.Locks.DistributedLock;
 
 /// <summary>DistributedLock's rules for timeouts, and its four forms of each acquisition.</summary>
@@ -13,11 +16,16 @@ internal static class Waits
             : throw new ArgumentOutOfRangeException(nameof(timeout), timeout, "a timeout is 0 to 24 days, or InfiniteTimeSpan");
     }
 
+    /// <summary>What is left of a timeout; zero if nothing is.</summary>
+    public static TimeSpan Left(TimeSpan timeout, long started) => timeout == Timeout.InfiniteTimeSpan
+        ? timeout
+        : TimeSpan.FromTicks(Math.Max(0, (timeout - Stopwatch.GetElapsedTime(started)).Ticks));
+
     public static async ValueTask<T?> OrNull<T>(this ValueTask<FencedHandle?> attempt)
-        where T : class => await attempt.ConfigureAwait(false) as T;
+        where T : class => await attempt.On(Lanes.Callers) as T;
 
     public static async ValueTask<T> OrThrow<T>(this ValueTask<T?> attempt, string name)
-        where T : class => await attempt.ConfigureAwait(false) ?? throw TimedOut(name);
+        where T : class => await attempt.On(Lanes.Callers) ?? throw TimedOut(name);
 
     public static TimeoutException TimedOut(string name) => new($"'{name}' was not acquired within the timeout");
 

@@ -2,6 +2,7 @@ using System.Net;
 using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
+using Cluster.Threading;
 
 namespace Cluster.Locks.InProcess;
 
@@ -24,21 +25,21 @@ public static class LockManager
         IMembershipClient membership, LockSpaceSettings settings, CancellationToken cancellation = default)
     {
         MembershipSnapshot cluster = settings.ListensAtNodeAddress || membership.Current == MembershipSnapshot.None
-            ? await NodeAddresses.WhenCurrentAsync(membership, cancellation).ConfigureAwait(false)
+            ? await NodeAddresses.WhenCurrentAsync(membership, cancellation).On(Lanes.Callers)
             : membership.Current;
         IPEndPoint listen = settings.ListensAtNodeAddress
-            ? new(await NodeAddresses.ToListenAtAsync(cluster, settings.Logger, cancellation).ConfigureAwait(false), 0)
+            ? new(await NodeAddresses.ToListenAtAsync(cluster, settings.Logger, cancellation).On(Lanes.Callers), 0)
             : settings.ListenAddress;
-        NodeNetworks networks =
-            new(() => membership.Current, settings.ListensAtNodeAddress ? ListenScope.Node : ListenScope.Given);
+        ListenScope scope = settings.ListensAtNodeAddress ? ListenScope.Node : ListenScope.Given;
+        NodeNetworks networks = new(() => membership.Current, scope) { SharesPool = true };
         MemberNetwork network = MemberNetwork.Listen(listen, cluster.Self, settings.Logger, networks, defersAcks: true);
         try
         {
-            return await JoinAsync(membership, settings, network, static () => BootTime.Now, cancellation).ConfigureAwait(false);
+            return await JoinAsync(membership, settings, network, static () => BootTime.Now, cancellation).On(Lanes.Callers);
         }
         catch
         {
-            await network.DisposeAsync().ConfigureAwait(false);
+            await network.DisposeAsync().On(Lanes.Callers);
             throw;
         }
     }
@@ -49,7 +50,8 @@ public static class LockManager
         LockSpaceSettings settings,
         MemberNetwork network,
         Func<Consensus.MonotonicTime> clock,
-        CancellationToken cancellation)
+        CancellationToken cancellation,
+        TimeProvider? time = null)
     {
         LockSpaceHostOptions options = new()
         {
@@ -64,8 +66,9 @@ public static class LockManager
             MovesTrees = settings.MovesTrees,
             Logger = settings.Logger,
             Clock = clock,
+            Time = time,
         };
-        LockSpaceHost host = await LockSpaceHost.JoinAsync(membership, network, options, cancellation).ConfigureAwait(false);
+        LockSpaceHost host = await LockSpaceHost.JoinAsync(membership, network, options, cancellation).On(Lanes.Callers);
         return new LockSpace(host, network, settings);
     }
 }

@@ -1,6 +1,7 @@
 using Cluster.Client.Connection;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Client;
 
@@ -9,7 +10,7 @@ namespace Cluster.Client;
 /// again by itself, within 200 ms once the daemon listens. While the daemon is away nothing happens except that the lease runs
 /// out. When it comes back as another incarnation, every stay gets <see cref="GroupChange.Ended"/>.
 /// </summary>
-public sealed class MembershipClient : IMembershipClient
+public sealed class MembershipClient : IMembershipClient, IDisposable
 {
     /// <summary>Where <c>clusterd</c> listens unless its configuration says otherwise.</summary>
     public const string DefaultSocketPath = "/run/cluster/members.sock";
@@ -61,19 +62,19 @@ public sealed class MembershipClient : IMembershipClient
         MembershipClient client = Start(socketPath);
         try
         {
-            await client._session.FirstWelcome.WaitAsync(cancellation).ConfigureAwait(false);
+            await client._session.FirstWelcome.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
             return client;
         }
         catch (OperationCanceledException)
         {
-            await client.DisposeAsync().ConfigureAwait(false);
+            await client.DisposeAsync().On(Lanes.Callers);
             string problem = client._session.LastProblem;
             throw new OperationCanceledException(
                 $"no daemon answered at {socketPath}{(problem.Length == 0 ? "" : $" ({problem})")}; is clusterd running?", cancellation);
         }
         catch
         {
-            await client.DisposeAsync().ConfigureAwait(false);
+            await client.DisposeAsync().On(Lanes.Callers);
             throw;
         }
     }
@@ -90,13 +91,13 @@ public sealed class MembershipClient : IMembershipClient
 
     /// <inheritdoc/>
     public async Task<IGroupMembership> JoinGroupAsync(GroupJoinOptions options, CancellationToken cancellation) =>
-        await _session.JoinAsync(options, cancellation).ConfigureAwait(false);
+        await _session.JoinAsync(options, cancellation).On(Lanes.Callers);
 
     /// <inheritdoc/>
     public async Task ReleaseHolderAsync(MemberId member, HolderProcess holder, CancellationToken cancellation)
     {
-        await _session.FirstWelcome.WaitAsync(cancellation).ConfigureAwait(false);
-        await _session.ChangeHolderAsync(member, Protocol.ChangeHolder.Types.Change.Release, holder, cancellation).ConfigureAwait(false);
+        await _session.FirstWelcome.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
+        await _session.ChangeHolderAsync(member, Protocol.ChangeHolder.Types.Change.Release, holder, cancellation).On(Lanes.Callers);
     }
 
     /// <inheritdoc/>
@@ -104,7 +105,7 @@ public sealed class MembershipClient : IMembershipClient
     {
         // A daemon that refuses this has no such members.
         Protocol.RequestResult result = await _session.RequestAsync(
-            request => new() { ListKernelGroups = new() { Request = request } }, cancellation).ConfigureAwait(false);
+            request => new() { ListKernelGroups = new() { Request = request } }, cancellation).On(Lanes.Callers);
         return [.. result.KernelMembers.Select(each => new KernelGroup(each.Group, each.LockSpace, new MemberId(each.Member)))];
     }
 
@@ -116,18 +117,21 @@ public sealed class MembershipClient : IMembershipClient
             return;
         }
 
-        await _disposed.CancelAsync().ConfigureAwait(false);
+        _ = _disposed.CancelAsync();
 
         // First: once a farewell is committed others may have what was held here, and its holders may not have been told yet.
         _session.WithdrawLease();
         Task farewells = Task.WhenAll(_session.Stays().Select(stay => stay.DisposeAsync().AsTask()));
-        await Task.WhenAny(farewells, Task.Delay(FarewellPatience)).ConfigureAwait(false);
+        await farewells.Within(Lanes.Callers, FarewellPatience).EndOn(Lanes.Callers);
         _session.Fail(new ObjectDisposedException(nameof(MembershipClient), "the membership client was disposed"));
-        await Task.Run(_link.Dispose).ConfigureAwait(false);
-        await farewells.ConfigureAwait(false);
+        await Lanes.Callers.Yield();
+        _link.Dispose();
+        await farewells.On(Lanes.Callers);
         _session.Dispose();
-        _disposed.Dispose();
     }
+
+    /// <summary>As <see cref="DisposeAsync"/>, and blocks meanwhile.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     /// <summary>For lockd: has the status show for some seconds that a user has reached its share.</summary>
     internal void ReportShare(string finding) =>
@@ -144,7 +148,7 @@ public sealed class MembershipClient : IMembershipClient
         while (!disposed.IsCancellationRequested)
         {
             _session.Post(new Protocol.ClientMessage { Report = new Protocol.Report() });
-            await Task.Delay(TimeSpan.FromSeconds(4), disposed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Lanes.Library.Pause(TimeSpan.FromSeconds(4), disposed);
         }
     }
 }

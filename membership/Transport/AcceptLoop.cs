@@ -14,6 +14,9 @@ public sealed class AcceptLoop(Socket listener)
     /// <summary>The wait after a failure.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Waits on a thread of its own, which the end of the socket wakes.</summary>
+    internal bool Blocks { get; init; }
+
     /// <inheritdoc cref="RunAsync(Func{Socket, Task}, CancellationToken)"/>
     public Task RunAsync(Action<Socket> admit, CancellationToken stop) => RunAsync(
         socket =>
@@ -28,6 +31,13 @@ public sealed class AcceptLoop(Socket listener)
     /// <param name="stop">Ends the loop without an exception.</param>
     public async Task RunAsync(Func<Socket, Task> admit, CancellationToken stop)
     {
+        if (Blocks)
+        {
+            await Task.Factory.StartNew(() => Run(admit, stop), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .ConfigureAwait(false);
+            return;
+        }
+
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (!stop.IsCancellationRequested)
         {
@@ -43,6 +53,26 @@ public sealed class AcceptLoop(Socket listener)
             {
                 Failed?.Invoke(e);
                 await Task.Delay(Pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private void Run(Func<Socket, Task> admit, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                admit(listener.Accept()).GetAwaiter().GetResult();
+            }
+            catch (Exception) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception e) when (e is SocketException or IOException)
+            {
+                Failed?.Invoke(e);
+                Thread.Sleep(Pause);
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Threading;
 
 namespace Cluster.Transport;
 
@@ -7,7 +8,7 @@ namespace Cluster.Transport;
 /// Makes connections to one endpoint. The kernel repeats a lost SYN only after a second, so further attempts run beside the
 /// first: one to each address of a name, and while the dialer is eager a new one every <see cref="Interval"/>.
 /// </summary>
-internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? restraint = null)
+internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? restraint = null, bool sharesPool = false)
 {
     /// <summary>Between attempts, and so about how long it takes to notice that a network is back.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -48,7 +49,7 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
         using EagerSlot slot = new(!IsEager ? 0 : restraint is { Applies: true } ? MaxEagerDialsUnderRestraint : MaxEagerDials);
         try
         {
-            return await RaceAsync(attempts, slot, deadline).ConfigureAwait(false);
+            return await RaceAsync(attempts, slot, deadline).On(Lanes.Library);
         }
         finally
         {
@@ -72,7 +73,7 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
                 // Read each time: a lookup may have ended meanwhile.
                 if (Array.Find(Targets(), tried.Add) is { } untried)
                 {
-                    attempts.Add(new Attempt(untried, deadline));
+                    attempts.Add(new Attempt(untried, sharesPool, deadline));
                 }
                 else if (attempts.Count == 0)
                 {
@@ -89,13 +90,13 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
                     EndPoint target = attempts[turn++ % attempts.Count].Target;
                     repeated?.Dispose();
                     attempts.RemoveAll(attempt => attempt == repeated);
-                    attempts.Add(repeated = new Attempt(target, deadline));
+                    attempts.Add(repeated = new Attempt(target, sharesPool, deadline));
                 }
 
-                due = restrained ?? Task.Delay(Interval, deadline);
+                due = restrained ?? Task.Delay(Interval, Lanes.Library.Time, deadline).Within(Lanes.Library, null, default);
             }
 
-            await Task.WhenAny([due, .. attempts.Select(attempt => attempt.Failure)]).ConfigureAwait(false);
+            await Task.WhenAny([due, .. attempts.Select(attempt => attempt.Failure)]).On(Lanes.Library);
             while (attempts.Find(attempt => attempt.Failure.IsCompleted) is { } ended)
             {
                 failure = await ended.Failure.ConfigureAwait(false);
@@ -144,10 +145,10 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
 
     private sealed class Attempt : IDisposable
     {
-        public Attempt(EndPoint target, CancellationToken deadline)
+        public Attempt(EndPoint target, bool sharesPool, CancellationToken deadline)
         {
             Target = target;
-            Failure = ConnectAsync(deadline);
+            Failure = ConnectAsync(sharesPool && Lanes.Library.IsPoolBehind, deadline);
         }
 
         public EndPoint Target { get; }
@@ -159,18 +160,24 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names, DialRestraint? 
 
         public void Dispose() => Socket?.Dispose();
 
-        private async Task<SocketException?> ConnectAsync(CancellationToken deadline)
+        private async Task<SocketException?> ConnectAsync(bool blocks, CancellationToken deadline)
         {
             try
             {
                 Socket = LinkSocket.For(Target);
-                await Socket.ConnectAsync(Target, deadline).ConfigureAwait(false);
+                Task connected = blocks
+                    ? Task.Factory.StartNew(Connect, default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                    : Socket.ConnectAsync(Target, deadline).AsTask();
+                await connected.On(Lanes.Library);
                 return null;
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
             {
                 return e as SocketException ?? new SocketException((int)SocketError.OperationAborted);
             }
+
+            // The race disposes the socket at its deadline, which ends this.
+            void Connect() => Socket!.Connect(Target);
         }
     }
 }

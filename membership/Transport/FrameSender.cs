@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Cluster.Threading;
 
 namespace Cluster.Transport;
 
@@ -67,10 +68,12 @@ internal sealed class FrameSender(
     /// <summary>Writes what waits, at most one buffer full.</summary>
     public async Task SendAsync()
     {
-        await _turn.WaitAsync(life.Token).ConfigureAwait(false);
+        // The end of the connection ends the write that has the turn.
+        await _turn.WaitAsync(CancellationToken.None).On(Lanes.Library);
         int frames = 0;
         try
         {
+            life.Token.ThrowIfCancellationRequested();
             if (queue.Count > 0)
             {
                 frames = queue.MoveTo(connection, CoalesceBytes);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Threading;
 
 namespace Cluster.Transport;
 
@@ -17,6 +18,7 @@ internal sealed class InboundConnection(
     // It ends without frames, and the receiver is to hear nothing more of it: a refusal that was reported, or a probe.
     private bool _isSettled;
     private bool _hasReader;
+    private bool _avoidsPool;
     private LinkIdentity _identity = options.Identity;
 
     /// <summary>Who is there; null until its hello was found to fit.</summary>
@@ -40,12 +42,22 @@ internal sealed class InboundConnection(
     public Task Completion => _completion.Task;
 
     // A socket that was once used asynchronously wakes the framework's event thread for ever, so a reader's never is.
-    private bool GreetsOnThread => _hasReader || (options.EvictsPendingHellos && options.Loop is null);
+    private bool GreetsOnThread => _hasReader || _avoidsPool || (options.EvictsPendingHellos && options.Loop is null);
 
     /// <summary>Begins; to be called once.</summary>
     public void Start()
     {
         _hasReader = !options.EvictsPendingHellos && listener.TryTakeReader();
+        if (options.SharesPool && !GreetsOnThread)
+        {
+            Lanes.Library.Queue(() =>
+            {
+                _avoidsPool = Lanes.Library.IsPoolBehind;
+                _ = _avoidsPool ? OnThreadOfItsOwn(RunAsync).Unwrap() : RunAsync();
+            });
+            return;
+        }
+
         _ = GreetsOnThread ? OnThreadOfItsOwn(RunAsync).Unwrap() : Task.Run(RunAsync, CancellationToken.None);
     }
 
@@ -74,14 +86,14 @@ internal sealed class InboundConnection(
             LinkSocket.Configure(socket, options);
             var link = new LinkStream(socket, blocks: GreetsOnThread) { Polling = options.PollsBriefly ? new() : null, DefersAcks = options.DefersAcks };
             greeting = new InboundHello(link, options);
-            link.Shared = options.Loop?.Open(socket);
+            link.Shared = _avoidsPool ? null : options.Loop?.Open(socket);
             link.Shared?.UsesPool = true;
             link.Shared?.IsLink = true;
             FrameConnection? connection;
             using (var deadline = CancellationTokenSource.CreateLinkedTokenSource(_end.Token))
             {
                 deadline.CancelAfter(options.GreetingTimeout);
-                connection = await GreetAsync(greeting, remote, deadline.Token).ConfigureAwait(false);
+                connection = await GreetAsync(greeting, remote, deadline.Token).On(Lanes.Library);
                 EndPending();
             }
 
@@ -89,6 +101,8 @@ internal sealed class InboundConnection(
             {
                 _hasReader = _hasReader || (options.EvictsPendingHellos && listener.TryTakeReader());
                 link.Blocks = _hasReader;
+                link.Shared ??= options.Loop?.Open(socket);
+                link.Shared?.IsLink = true;
                 link.Shared?.UsesPool = false;
                 reason = await ReceiveAsync(connection, link.Shared).ConfigureAwait(false);
             }
@@ -146,7 +160,7 @@ internal sealed class InboundConnection(
         string? refusal = greeting.Mismatch(hello);
         if (refusal is null && options.BeforeAdmission is { } wait)
         {
-            await wait(peer, deadline).ConfigureAwait(false);
+            await wait(peer, deadline).On(Lanes.Library);
         }
 
         refusal ??= options.Admission?.Invoke(peer);
@@ -194,6 +208,12 @@ internal sealed class InboundConnection(
         try
         {
             using CancellationTokenRegistration wake = shared?.WakeAt(_end.Token) ?? default;
+            while (_avoidsPool && !connection.HasInput && shared is { WouldWaitOffLoop: true } && !_end.IsCancellationRequested)
+            {
+                await shared.WhenReadableAsync().ConfigureAwait(false);
+                shared.HasWaited = true;
+            }
+
             while (await connection.ReadAsync(_end.Token).ConfigureAwait(false) is { } body)
             {
                 _end.Token.ThrowIfCancellationRequested();
@@ -204,13 +224,18 @@ internal sealed class InboundConnection(
                 }
                 else if (work is not null)
                 {
-                    ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+                    Lanes.Callers.Queue(work);
                 }
 
                 // Waiting here, and not below TLS, saves each frame four suspended methods and a registration.
                 if (shared is { HasWaited: false } && connection.IsDrained)
                 {
-                    await shared.WhenReadableAsync().ConfigureAwait(false);
+                    do
+                    {
+                        await shared.WhenReadableAsync().ConfigureAwait(false);
+                    }
+                    while (options.SharesPool && !_end.IsCancellationRequested && shared.WouldWaitOffLoop);
+
                     shared.HasWaited = true;
                 }
             }
@@ -273,7 +298,7 @@ internal sealed class InboundConnection(
     {
         if (receiver.TakeWork() is { } work)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+            Lanes.Callers.Queue(work);
         }
     }
 

@@ -189,7 +189,8 @@ public sealed class LinkListener : IAsyncDisposable
         }
     }
 
-    private ListeningSocket AcceptAt(Socket socket) => new(socket, TakeAsync, e => Volatile.Write(ref _lastError, e.Message));
+    private ListeningSocket AcceptAt(Socket socket) =>
+        new(socket, TakeAsync, e => Volatile.Write(ref _lastError, e.Message), blocks: _options.SharesPool);
 
     private void TurnAway(Socket socket, string reason)
     {

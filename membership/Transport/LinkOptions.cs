@@ -92,6 +92,12 @@ public sealed record LinkOptions
     public bool DefersAcks { get; init; }
 
     /// <summary>
+    /// The thread pool is an application's, and may be blocked. The framework's sockets complete on it, so a thread of its own
+    /// accepts connections, and while the pool is behind, threads block to connect and to greet.
+    /// </summary>
+    public bool SharesPool { get; init; }
+
+    /// <summary>
     /// Frames that a thread of the pool sends wait until everybody who is ready to run in the pool has had the chance to add some: fewer and longer writes.
     /// What is sent by <see cref="OutboundLink.Flush"/> does not wait.
     /// </summary>

@@ -9,10 +9,10 @@ internal sealed class ListeningSocket : IAsyncDisposable
     private readonly Socket _socket;
     private readonly Task _accepting;
 
-    public ListeningSocket(Socket socket, Func<Socket, Task> admit, Action<Exception> failed)
+    public ListeningSocket(Socket socket, Func<Socket, Task> admit, Action<Exception> failed, bool blocks)
     {
         _socket = socket;
-        _accepting = new AcceptLoop(socket) { Failed = failed }.RunAsync(admit, _stop.Token);
+        _accepting = new AcceptLoop(socket) { Failed = failed, Blocks = blocks }.RunAsync(admit, _stop.Token);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Cluster.Threading;
 
 namespace Cluster.Transport;
 
@@ -44,7 +45,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         _queue = new SendQueue(options);
         _paths = new LinkPaths(options, remote, endPoint);
         _retransmits = new RetransmitWatch(_paths, _queue);
-        _loop = Task.Run(RunAsync);
+        _loop = RunAsync();
     }
 
     public LinkStatus Status => new(
@@ -137,6 +138,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
 
     private async Task RunAsync()
     {
+        await Lanes.Library.Yield();
         CancellationToken disposal = _disposal.Token;
         int failures = 0;
         while (!disposal.IsCancellationRequested)
@@ -147,7 +149,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
             {
                 if (_replacement is null)
                 {
-                    await _queue.WaitAsync(disposal).ConfigureAwait(false);
+                    await _queue.WaitAsync(disposal).On(Lanes.Library);
                     if (_queue.TryTakeClose(dropsFrames: !_isIdle))
                     {
                         BecomeIdle();
@@ -162,8 +164,8 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 }
 
                 DialedSocket dialed = Interlocked.Exchange(ref _replacement, null)
-                    ?? await _paths.ConnectAsync(suspect: null, disposal).ConfigureAwait(false);
-                FrameConnection connection = await GreetAsync(dialed, disposal).ConfigureAwait(false);
+                    ?? await _paths.ConnectAsync(suspect: null, disposal).On(Lanes.Library);
+                FrameConnection connection = await GreetAsync(dialed, disposal).On(Lanes.Library);
                 acceptedAt = Environment.TickCount64;
                 await SendAsync(dialed, connection, disposal).ConfigureAwait(false);
                 BecomeIdle();
@@ -187,7 +189,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 }
             }
 
-            await Task.Delay(pause, disposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Lanes.Library.Pause(pause, disposal);
         }
     }
 
@@ -210,11 +212,12 @@ internal sealed class OutboundChannel : IAsyncDisposable
         Socket socket = dialed.Socket;
         try
         {
-            await dialed.SecureAsync(_options, _remote, disposal).ConfigureAwait(false);
+            await dialed.SecureAsync(_options, _remote, disposal).On(Lanes.Library);
             var connection = new FrameConnection(dialed.Stream!, LinkHello.MaxBytes);
             Task<ulong> answer = dialed.GreetAsync(
                 "the handshake", _options, deadline => SendHelloAsync(connection, dialed.Disproof, deadline), disposal);
-            ulong session = await _retransmits.AwaitAnswerAsync(socket, answer).ConfigureAwait(false);
+            ulong session = await _retransmits.AwaitAnswerAsync(socket, answer).On(Lanes.Library);
+            dialed.StopBlocking();
             connection.MaxFrameBytes = _options.MaxFrameBytes;
             Volatile.Write(ref _remoteSession, session);
             Volatile.Write(ref _remoteEndPoint, socket.RemoteEndPoint as IPEndPoint);
@@ -259,7 +262,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         {
             while (true)
             {
-                await _queue.WaitAsync(life.Token).ConfigureAwait(false);
+                await _queue.WaitAsync(life.Token).On(Lanes.Library);
                 if (_queue.TryTakeClose(dropsFrames: false))
                 {
                     await CloseAsync(dialed.Socket, sender, life, watch).ConfigureAwait(false);
@@ -268,10 +271,10 @@ internal sealed class OutboundChannel : IAsyncDisposable
 
                 if (_options.GathersFrames)
                 {
-                    await Task.Yield(); // behind all that the pool has to do now
+                    await Lanes.Library.Yield(); // behind all that the pool has to do now
                 }
 
-                await sender.SendAsync().ConfigureAwait(false);
+                await sender.SendAsync().On(Lanes.Library);
             }
         }
         catch (OperationCanceledException) when (!disposal.IsCancellationRequested)

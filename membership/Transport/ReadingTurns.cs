@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using Cluster.Threading;
 
 namespace Cluster.Transport;
 
@@ -91,7 +92,7 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
         }
         else if (!_isOtherFree)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+            Lanes.Callers.Queue(work);
             return true;
         }
 

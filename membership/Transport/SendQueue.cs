@@ -1,3 +1,5 @@
+using Cluster.Threading;
+
 namespace Cluster.Transport;
 
 /// <summary>Frames that wait to be sent: bounded, never blocking, with one waiter.</summary>
@@ -131,11 +133,18 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
                 }
             }
 
-            await _arrived.WaitAsync(cancellation).ConfigureAwait(false);
+            // With the token, the semaphore would continue on the thread pool.
+            using (cancellation.UnsafeRegister(static queue => ((SendQueue)queue!).Signal(), this))
+            {
+                await _arrived.WaitAsync(CancellationToken.None).On(Lanes.Library);
+            }
+
             lock (_gate)
             {
                 _signalled = false;
             }
+
+            cancellation.ThrowIfCancellationRequested();
         }
     }
 

@@ -92,6 +92,8 @@ pack Cluster.Locks "Fenced locks, elections and semaphores: the lockd client and
   dlm-adapter/{Contract,Core,InProcess,Inspection,UserSpace/Client} membership/Transport
 pack Cluster.Locks.DistributedLock "The interfaces of DistributedLock.Core over fenced locks." Cluster.Locks \
   dlm-adapter/DistributedLock
+pack Cluster.Locks.Hosting "Locks in a .NET host: dependency injection, a health check and a leader's service." Cluster.Locks \
+  dlm-adapter/Hosting
 pack Cluster.Fencing "The contract for fencing plug-ins of clusterd." "" \
   fencing-agents/Fencing
 

@@ -1,3 +1,4 @@
+using Cluster.Locks.Clients.Tests;
 using Cluster.Locks.Mastering.Tests.Search;
 using Cluster.Locks.Networks.Tests;
 using Cluster.Locks.UserSpace.Tests;
@@ -7,6 +8,12 @@ using Xunit.Runner.InProc.SystemConsole;
 if (args is ["hold", .. string[] rest])
 {
     await LockHolder.RunAsync(rest);
+    return 0;
+}
+
+if (args is ["full-pool", string socket])
+{
+    FullPoolTests.Run(socket);
     return 0;
 }
 

@@ -1,18 +1,20 @@
 using System.Diagnostics;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Contract.Coordination;
 
 /// <summary>
-/// Requests that report "not in time" as a result. A timeout limits the wait for other holders: below a second, a lock that is
-/// free is granted even if the answer takes longer. Such a request fails after 5 s if the lock space grants nothing, as while
-/// it waits for a fence.
+/// Requests that report another holder as a result, and an outage as <see cref="LockSpaceUnavailableException"/>. A timeout
+/// limits the wait for other holders. Only a refusal shows that there is one, so a wait ends with a try, whose answer may take
+/// 2 s more. Below a second the try comes first, and its answer may take 5 s.
 /// </summary>
 public static class BoundedWaits
 {
     private static readonly TimeSpan s_short = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_lastAnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>As <see cref="ILockSpace.LockAsync"/>; null if the lock is not granted in time.</summary>
+    /// <summary>As <see cref="ILockSpace.LockAsync"/>; null if another holder keeps the lock for too long.</summary>
     /// <param name="space">The lock space.</param>
     /// <param name="resource">1 to 64 bytes of UTF-8.</param>
     /// <param name="mode">The mode asked for.</param>
@@ -20,6 +22,7 @@ public static class BoundedWaits
     /// <param name="options">All but its timeout applies.</param>
     /// <param name="cancellation">Gives the request up.</param>
     /// <exception cref="ArgumentOutOfRangeException">The timeout is negative, or longer than 24 days.</exception>
+    /// <exception cref="LockSpaceUnavailableException">The lock space did not answer.</exception>
     public static async ValueTask<HeldLock?> TryLockAsync(
         this ILockSpace space,
         string resource,
@@ -30,9 +33,9 @@ public static class BoundedWaits
     {
         HeldLock? held = null;
         await TryAsync(
-            async terms => held = await space.LockAsync(resource, mode, terms, cancellation).ConfigureAwait(false),
+            async terms => held = await space.LockAsync(resource, mode, terms, cancellation).On(Lanes.Callers),
             timeout,
-            options ?? new()).ConfigureAwait(false);
+            options ?? new()).On(Lanes.Callers);
         return held;
     }
 
@@ -42,6 +45,7 @@ public static class BoundedWaits
     /// <param name="timeout">Zero: do not wait. <see cref="Timeout.InfiniteTimeSpan"/>: no limit.</param>
     /// <param name="cancellation">Gives the conversion up.</param>
     /// <exception cref="ArgumentOutOfRangeException">The timeout is negative, or longer than 24 days.</exception>
+    /// <exception cref="LockSpaceUnavailableException">The lock space did not answer.</exception>
     public static ValueTask<bool> TryConvertAsync(
         this HeldLock held, LockMode mode, TimeSpan timeout, CancellationToken cancellation = default) =>
         TryAsync(terms => held.ConvertAsync(mode, terms, cancellation), timeout, new());
@@ -54,52 +58,100 @@ public static class BoundedWaits
         }
     }
 
-    /// <summary>The options for a request that does not queue, within a wait of <paramref name="timeout"/>.</summary>
-    internal static LockRequestOptions Probe(LockRequestOptions options, TimeSpan timeout) => options with
-    {
-        Flags = options.Flags | LockFlags.NoQueue,
-        Timeout = timeout >= s_short && timeout < s_answerTimeout ? timeout : s_answerTimeout,
-    };
-
-    /// <summary>What is left of a timeout; zero if nothing is.</summary>
-    internal static TimeSpan Left(TimeSpan timeout, long started) => timeout == Timeout.InfiniteTimeSpan
-        ? timeout
-        : TimeSpan.FromTicks(Math.Max(0, (timeout - Stopwatch.GetElapsedTime(started)).Ticks));
-
-    private static async ValueTask<bool> TryAsync(
-        Func<LockRequestOptions, ValueTask> ask, TimeSpan timeout, LockRequestOptions options)
+    /// <summary>Gets something within a timeout, by the rule of this class.</summary>
+    /// <param name="tryNow">Asks without queueing, and waits at most so long for the answer. False: refused.</param>
+    /// <param name="wait">Queues for at most so long, or without end.</param>
+    /// <param name="timeout">As for <see cref="TryLockAsync"/>.</param>
+    /// <param name="triesFirst">Begins with a try, however long the timeout is.</param>
+    internal static async ValueTask<bool> TryAsync(
+        Func<TimeSpan, ValueTask<bool>> tryNow, Func<TimeSpan?, ValueTask> wait, TimeSpan timeout, bool triesFirst)
     {
         Check(timeout);
-        long started = Stopwatch.GetTimestamp();
-        bool isEndless = timeout == Timeout.InfiniteTimeSpan;
-        if (!isEndless && timeout < s_short)
+        TimeSpan? left = timeout == Timeout.InfiniteTimeSpan ? null : timeout;
+        if (triesFirst || left < s_short)
         {
-            if (await IsGrantedAsync(ask, Probe(options, timeout)).ConfigureAwait(false))
+            long started = Stopwatch.GetTimestamp();
+            try
             {
-                return true;
+                if (await tryNow(left >= s_short && left < s_answerTimeout ? timeout : s_answerTimeout).On(Lanes.Callers))
+                {
+                    return true;
+                }
+            }
+            catch (LockTimeoutException e)
+            {
+                if (left <= s_answerTimeout)
+                {
+                    throw Outage(e);
+                }
             }
 
-            timeout = Left(timeout, started);
+            left -= Stopwatch.GetElapsedTime(started);
+            if (left <= TimeSpan.Zero)
+            {
+                return false;
+            }
         }
 
-        return timeout != TimeSpan.Zero
-            && await IsGrantedAsync(ask, options with { Timeout = isEndless ? null : timeout }).ConfigureAwait(false);
-    }
-
-    private static async ValueTask<bool> IsGrantedAsync(Func<LockRequestOptions, ValueTask> ask, LockRequestOptions options)
-    {
         try
         {
-            await ask(options).ConfigureAwait(false);
+            await wait(left).On(Lanes.Callers);
             return true;
         }
         catch (LockTimeoutException)
         {
-            return false;
+            if (timeout < s_short)
+            {
+                return false; // The first try was refused only a moment ago.
+            }
+        }
+
+        try
+        {
+            return await tryNow(s_lastAnswerTimeout).On(Lanes.Callers);
+        }
+        catch (LockTimeoutException e)
+        {
+            throw Outage(e);
+        }
+    }
+
+    /// <summary>The options for a request that does not queue.</summary>
+    internal static LockRequestOptions Probe(LockRequestOptions options, TimeSpan answerTimeout) =>
+        options with { Flags = options.Flags | LockFlags.NoQueue, Timeout = answerTimeout };
+
+    /// <summary>What is left of a timeout, as <see cref="LockRequestOptions.Timeout"/> takes it: at least a tick.</summary>
+    internal static TimeSpan? Left(TimeSpan? timeout, long started) =>
+        timeout is { } span ? TimeSpan.FromTicks(Math.Max(1, (span - Stopwatch.GetElapsedTime(started)).Ticks)) : null;
+
+    private static async ValueTask<bool> TryAsync(
+        Func<LockRequestOptions, ValueTask> ask, TimeSpan timeout, LockRequestOptions options)
+    {
+        try
+        {
+            return await TryAsync(TryNowAsync, left => ask(options with { Timeout = left }), timeout, triesFirst: false)
+                .On(Lanes.Callers);
         }
         catch (LockNotAvailableException) when ((options.Flags & LockFlags.NoQueue) != 0)
         {
             return false;
         }
+
+        async ValueTask<bool> TryNowAsync(TimeSpan answerTimeout)
+        {
+            try
+            {
+                await ask(Probe(options, answerTimeout)).On(Lanes.Callers);
+                return true;
+            }
+            catch (LockNotAvailableException)
+            {
+                return false;
+            }
+        }
     }
+
+    private static LockSpaceUnavailableException Outage(LockTimeoutException unanswered) => new(
+        $"{unanswered.Message}: the lock space does not answer, so the lock may have no other holder; see 'clusterctl status'",
+        unanswered);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Contract.Coordination;
 
@@ -37,68 +38,49 @@ public sealed class CountingSemaphore
     /// <summary>Waits for a permit; dispose it to give it back. Its token grows among the holders of the same resource.</summary>
     /// <remarks>The exceptions are those of <see cref="ILockSpace.LockAsync"/>.</remarks>
     public async ValueTask<HeldLock> AcquireAsync(CancellationToken cancellation = default) =>
-        await TakeFreeAsync(Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false)
-        ?? await QueueAsync(cancellation).ConfigureAwait(false);
+        (await TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation).On(Lanes.Callers))!;
 
-    /// <summary>As <see cref="AcquireAsync"/>; null if there is no permit in time.</summary>
+    /// <summary>As <see cref="AcquireAsync"/>; null if other holders keep all permits for too long.</summary>
     /// <param name="timeout">As for <see cref="BoundedWaits.TryLockAsync"/>.</param>
     /// <param name="cancellation">Gives the wait up.</param>
+    /// <exception cref="LockSpaceUnavailableException">The lock space did not answer.</exception>
     public async ValueTask<HeldLock?> TryAcquireAsync(TimeSpan timeout, CancellationToken cancellation = default)
     {
-        BoundedWaits.Check(timeout);
-        long started = Stopwatch.GetTimestamp();
-        HeldLock? free = await TakeFreeAsync(timeout, cancellation).ConfigureAwait(false);
-        TimeSpan left = BoundedWaits.Left(timeout, started);
-        if (free is not null || left == TimeSpan.Zero)
-        {
-            return free;
-        }
-
-        using CancellationTokenSource wait = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        wait.CancelAfter(left);
-        try
-        {
-            return await QueueAsync(wait.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return null;
-        }
+        HeldLock? permit = null;
+        await BoundedWaits.TryAsync(
+            async answerTimeout => (permit = await TakeFreeAsync(answerTimeout, cancellation).On(Lanes.Callers)) is not null,
+            async left => permit = await QueueAsync(left, cancellation).On(Lanes.Callers),
+            timeout,
+            triesFirst: true).On(Lanes.Callers);
+        return permit;
     }
 
     // One permit after the other, and without the queue's lock: callers that come together must not make each other fail.
     private async ValueTask<HeldLock?> TakeFreeAsync(TimeSpan timeout, CancellationToken cancellation)
     {
-        try
-        {
-            if (await ProbeAsync(_queue, LockMode.PR).ConfigureAwait(false) is not { } noWaiter)
-            {
-                return null;
-            }
-
-            await noWaiter.UnlockAsync().ConfigureAwait(false);
-            long first = Random.Shared.Next(Count);
-            for (long next = first; next < first + Count; next++)
-            {
-                if (await ProbeAsync(Permit((int)(next % Count)), LockMode.EX).ConfigureAwait(false) is { } permit)
-                {
-                    return permit;
-                }
-            }
-
-            return null;
-        }
-        catch (LockTimeoutException)
+        if (await ProbeAsync(_queue, LockMode.PR).On(Lanes.Callers) is not { } noWaiter)
         {
             return null;
         }
+
+        await noWaiter.UnlockAsync().On(Lanes.Callers);
+        long first = Random.Shared.Next(Count);
+        for (long next = first; next < first + Count; next++)
+        {
+            if (await ProbeAsync(Permit((int)(next % Count)), LockMode.EX).On(Lanes.Callers) is { } permit)
+            {
+                return permit;
+            }
+        }
+
+        return null;
 
         async ValueTask<HeldLock?> ProbeAsync(string resource, LockMode mode)
         {
             try
             {
                 LockRequestOptions options = BoundedWaits.Probe(Standalone.Options(), timeout);
-                return await _space.LockAsync(resource, mode, options, cancellation).ConfigureAwait(false);
+                return await _space.LockAsync(resource, mode, options, cancellation).On(Lanes.Callers);
             }
             catch (LockNotAvailableException)
             {
@@ -107,27 +89,30 @@ public sealed class CountingSemaphore
         }
     }
 
-    private async ValueTask<HeldLock> QueueAsync(CancellationToken cancellation)
+    private async ValueTask<HeldLock> QueueAsync(TimeSpan? timeout, CancellationToken cancellation)
     {
-        HeldLock turn = await LockAsync(_queue, cancellation).ConfigureAwait(false);
+        long started = Stopwatch.GetTimestamp();
+        HeldLock turn = await LockAsync(_queue, timeout, cancellation).On(Lanes.Callers);
         await using (turn.ConfigureAwait(false))
         {
             using CancellationTokenSource others = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            Task<HeldLock>[] asked = [.. Enumerable.Range(0, Count).Select(index => LockAsync(Permit(index), others.Token))];
-            Task<HeldLock> first = await Task.WhenAny(asked).ConfigureAwait(false);
-            await others.CancelAsync().ConfigureAwait(false);
-            await ((Task)Task.WhenAll(asked)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            TimeSpan? left = BoundedWaits.Left(timeout, started);
+            Task<HeldLock>[] asked = [.. Enumerable.Range(0, Count).Select(at => LockAsync(Permit(at), left, others.Token))];
+            Task<HeldLock> first = await Task.WhenAny(asked).On(Lanes.Callers);
+            others.Cancel();
+            await ((Task)Task.WhenAll(asked)).EndOn(Lanes.Callers);
             foreach (Task<HeldLock> spare in asked.Where(each => each != first && each.IsCompletedSuccessfully))
             {
-                await spare.Result.UnlockAsync().ConfigureAwait(false);
+                await spare.Result.UnlockAsync().On(Lanes.Callers);
             }
 
-            return await first.ConfigureAwait(false);
+            return await first.On(Lanes.Callers);
         }
     }
 
-    private async Task<HeldLock> LockAsync(string resource, CancellationToken cancellation) =>
-        await _space.LockAsync(resource, LockMode.EX, Standalone.Options(), cancellation).ConfigureAwait(false);
+    private async Task<HeldLock> LockAsync(string resource, TimeSpan? timeout, CancellationToken cancellation) =>
+        await _space.LockAsync(resource, LockMode.EX, Standalone.Options() with { Timeout = timeout }, cancellation)
+            .On(Lanes.Callers);
 
     private string Permit(int index) => ResourceNames.For(_name, $"slot-{index}");
 }

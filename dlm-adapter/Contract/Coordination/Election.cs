@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Contract.Coordination;
 
@@ -49,19 +50,19 @@ public sealed class Election
             throw new ArgumentException($"the value has {bytes.Length} bytes; shorten it to {MaxValueBytes}", nameof(value));
         }
 
-        HeldLock office = await _space.LockAsync(_office, LockMode.EX, Standalone.Options(), cancellation).ConfigureAwait(false);
+        HeldLock office = await _space.LockAsync(_office, LockMode.EX, Standalone.Options(), cancellation).On(Lanes.Callers);
         Stack<HeldLock> held = new([office]);
         try
         {
-            await _record.WriteAsync(office.Token, bytes, held, cancellation).ConfigureAwait(false);
+            await _record.WriteAsync(office.Token, bytes, held, cancellation).On(Lanes.Callers);
         }
         catch
         {
-            await ResignAsync(held).ConfigureAwait(false);
+            await ResignAsync(held).On(Lanes.Callers);
             throw;
         }
 
-        await NotifyAsync().ConfigureAwait(false);
+        await NotifyAsync().On(Lanes.Callers);
         return new Leadership(office, () => ResignAsync(held));
     }
 
@@ -78,15 +79,14 @@ public sealed class Election
         {
             TaskCompletionSource changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
             LockRequestOptions options = Standalone.Options() with { OnBlocking = (_, _) => changed.TrySetResult() };
-            HeldLock watch = await _space.LockAsync(_observers, LockMode.PR, options, cancellation).ConfigureAwait(false);
+            HeldLock watch = await _space.LockAsync(_observers, LockMode.PR, options, cancellation).On(Lanes.Callers);
             Leader? leader;
             await using (watch.ConfigureAwait(false))
             {
-                leader = await _record.ReadAsync(cancellation).ConfigureAwait(false);
+                leader = await _record.ReadAsync(cancellation).On(Lanes.Callers);
                 if (leader == known && !isFirst)
                 {
-                    await changed.Task.WaitAsync(s_readInterval, cancellation)
-                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await changed.Task.Within(Lanes.Callers, s_readInterval, cancellation).EndOn(Lanes.Callers);
                     continue;
                 }
             }
@@ -99,24 +99,24 @@ public sealed class Election
     {
         while (held.TryPop(out HeldLock? next))
         {
-            await next.UnlockAsync().ConfigureAwait(false);
+            await next.UnlockAsync().On(Lanes.Callers);
         }
 
-        await NotifyAsync().ConfigureAwait(false);
+        await NotifyAsync().On(Lanes.Callers);
     }
 
     private async ValueTask NotifyAsync()
     {
-        using CancellationTokenSource limit = new(s_readInterval);
+        using CancellationTokenSource limit = new(s_readInterval, Lanes.Callers.Time);
         try
         {
             // A release is not answered. This read follows it to the master, so the notice does not overtake it.
-            await _record.ReadAsync(limit.Token).ConfigureAwait(false);
+            await _record.ReadAsync(limit.Token).On(Lanes.Callers);
             LockRequestOptions options = Standalone.Options(LockFlags.NoQueue | LockFlags.NoQueueBast);
-            HeldLock unobserved = await _space.LockAsync(_observers, LockMode.EX, options, limit.Token).ConfigureAwait(false);
-            await unobserved.UnlockAsync().ConfigureAwait(false);
+            HeldLock unobserved = await _space.LockAsync(_observers, LockMode.EX, options, limit.Token).On(Lanes.Callers);
+            await unobserved.UnlockAsync().On(Lanes.Callers);
         }
-        catch (Exception e) when (e is LockException or OperationCanceledException)
+        catch (Exception)
         {
             // Not available: the observers have their notice. Otherwise their next read finds the change.
         }

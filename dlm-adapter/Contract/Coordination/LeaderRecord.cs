@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Text;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Contract.Coordination;
 
@@ -26,10 +27,10 @@ internal sealed class LeaderRecord(ILockSpace space, string name)
         foreach ((int index, byte[] part) in record.Chunk(space.ValueBlockSize).Index())
         {
             LockRequestOptions options = Standalone.Options(LockFlags.ValBlk);
-            HeldLock block = await space.LockAsync(Block(index), LockMode.PW, options, cancellation).ConfigureAwait(false);
+            HeldLock block = await space.LockAsync(Block(index), LockMode.PW, options, cancellation).On(Lanes.Callers);
             held.Push(block);
             block.SetValueBlock([.. part, .. new byte[space.ValueBlockSize - part.Length]]);
-            await block.ConvertAsync(LockMode.PW, options, cancellation).ConfigureAwait(false); // This writes it.
+            await block.ConvertAsync(LockMode.PW, options, cancellation).On(Lanes.Callers); // This writes it.
             block.InvalidateValueBlock(); // Takes effect with the release, also with one after a loss.
         }
     }
@@ -42,7 +43,7 @@ internal sealed class LeaderRecord(ILockSpace space, string name)
         for (int index = 0; read.Count < length; index++)
         {
             LockRequestOptions options = Standalone.Options(LockFlags.ValBlk | LockFlags.NoOrder);
-            HeldLock block = await space.LockAsync(Block(index), LockMode.CR, options, cancellation).ConfigureAwait(false);
+            HeldLock block = await space.LockAsync(Block(index), LockMode.CR, options, cancellation).On(Lanes.Callers);
             await using (block.ConfigureAwait(false))
             {
                 if (!block.IsValueValid)

@@ -1,3 +1,5 @@
+using Cluster.Threading;
+
 namespace Cluster.Locks.Contract;
 
 /// <summary>
@@ -58,7 +60,7 @@ internal static class Completions
         }
         else
         {
-            ThreadPool.UnsafeQueueUserWorkItem(ended, preferLocal: false);
+            Lanes.Callers.Queue(ended);
         }
     }
 }

@@ -1,3 +1,5 @@
+using Cluster.Threading;
+
 namespace Cluster.Locks.Contract;
 
 /// <summary>
@@ -13,7 +15,7 @@ internal sealed class EndedOperations(LockOperation[] ended) : IThreadPoolWorkIt
     {
         if (Interlocked.Exchange(ref _isOffered, 1) == 0)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Lanes.Callers.Queue(this);
         }
     }
 

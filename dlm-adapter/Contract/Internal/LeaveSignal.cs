@@ -26,7 +26,7 @@ internal sealed class LeaveSignal
 
         if (isRequested)
         {
-            _source.SignalUsers();
+            _source.SignalUsers(isWatched: true);
         }
         else
         {

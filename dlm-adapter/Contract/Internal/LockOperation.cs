@@ -14,6 +14,9 @@ internal sealed class LockOperation(LockMode mode) : IThreadPoolWorkItem
     /// <summary>The conversion leaves in the value block what its user has set.</summary>
     public bool LeavesValue { get; init; }
 
+    /// <summary>Whatever the master makes of this conversion, the lock keeps all that its former mode allows.</summary>
+    public bool KeepsFormerMode { get; init; }
+
     /// <summary>May be read without the gate; if true, so may <see cref="Error"/>.</summary>
     public bool IsDone => _done;
 

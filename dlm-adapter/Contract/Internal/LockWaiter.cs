@@ -1,10 +1,20 @@
+using System.Runtime.ExceptionServices;
 using System.Threading.Tasks.Sources;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Contract;
 
 /// <summary>What the user of an operation waits for that did not end at once. It goes on where the end is told, as a task would, and costs less than one.</summary>
-internal sealed class LockWaiter(HeldLock asked) : IValueTaskSource<HeldLock>, IValueTaskSource
+internal sealed class LockWaiter(HeldLock asked) : IValueTaskSource<HeldLock>, IValueTaskSource, IThreadPoolWorkItem
 {
+    private const int Open = 0;
+    private const int Awaited = 1;
+    private const int Told = 2;
+
+    private int _state;
+    private Exception? _error;
+
+    // Only holds the continuation, and is completed after that is set. One that found it completed would go to the thread pool.
     private ManualResetValueTaskSourceCore<HeldLock> _end;
 
     /// <summary>The lock, when the operation has ended. To be awaited once, or <see cref="End"/>.</summary>
@@ -16,15 +26,14 @@ internal sealed class LockWaiter(HeldLock asked) : IValueTaskSource<HeldLock>, I
     /// <summary>Lets who waits go on, on this thread.</summary>
     public void Tell(Exception? error)
     {
-        if (error is null)
+        _error = error;
+        if (Interlocked.Exchange(ref _state, Told) == Awaited)
         {
             _end.SetResult(asked);
         }
-        else
-        {
-            _end.SetException(error);
-        }
     }
+
+    void IThreadPoolWorkItem.Execute() => _end.SetResult(asked);
 
     HeldLock IValueTaskSource<HeldLock>.GetResult(short token) => Wait(token);
 
@@ -33,23 +42,36 @@ internal sealed class LockWaiter(HeldLock asked) : IValueTaskSource<HeldLock>, I
     // Whoever blocks instead of awaiting is not to be left without the lock that comes later.
     private HeldLock Wait(short token)
     {
-        if (_end.GetStatus(token) == ValueTaskSourceStatus.Pending)
+        if (GetStatus(token) == ValueTaskSourceStatus.Pending)
         {
-            using ManualResetEventSlim ended = new();
-            _end.OnCompleted(static state => ((ManualResetEventSlim)state!).Set(), ended, token, ValueTaskSourceOnCompletedFlags.None);
-            ended.Wait();
+            TaskCompletionSource ended = new();
+            OnCompleted(static state => ((TaskCompletionSource)state!).SetResult(), ended, token, default);
+            ended.Task.Wait();
         }
 
-        return _end.GetResult(token);
+        if (_error is not null)
+        {
+            ExceptionDispatchInfo.Throw(_error);
+        }
+
+        return asked;
     }
 
-    ValueTaskSourceStatus IValueTaskSource<HeldLock>.GetStatus(short token) => _end.GetStatus(token);
+    public ValueTaskSourceStatus GetStatus(short token) => Volatile.Read(ref _state) != Told
+        ? ValueTaskSourceStatus.Pending
+        : _error switch
+        {
+            null => ValueTaskSourceStatus.Succeeded,
+            OperationCanceledException => ValueTaskSourceStatus.Canceled,
+            _ => ValueTaskSourceStatus.Faulted,
+        };
 
-    ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => _end.GetStatus(token);
-
-    void IValueTaskSource<HeldLock>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+    public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+    {
         _end.OnCompleted(continuation, state, token, flags);
-
-    void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _end.OnCompleted(continuation, state, token, flags);
+        if (Interlocked.CompareExchange(ref _state, Awaited, Open) == Told)
+        {
+            Lanes.Callers.Queue(this);
+        }
+    }
 }

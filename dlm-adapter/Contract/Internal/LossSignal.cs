@@ -13,15 +13,23 @@ internal sealed class LossSignal
 {
     private readonly CancellationTokenSource _source = new();
     private string? _reason;
+    private volatile bool _isWatched;
 
-    public CancellationToken Token => _source.Token;
+    public CancellationToken Token
+    {
+        get
+        {
+            _isWatched = true;
+            return _source.Token;
+        }
+    }
 
     public string? Reason => Volatile.Read(ref _reason);
 
     public bool IsLost => Reason is not null;
 
     /// <summary>
-    /// Signals the loss; false when it was signalled before. What users registered on the token runs on the thread pool: the
+    /// Signals the loss; false when it was signalled before. What users registered on the token runs on another thread: the
     /// caller may hold a lock.
     /// </summary>
     public bool TrySignal(string reason)
@@ -31,7 +39,7 @@ internal sealed class LossSignal
             return false;
         }
 
-        _source.SignalUsers();
+        _source.SignalUsers(_isWatched);
         return true;
     }
 

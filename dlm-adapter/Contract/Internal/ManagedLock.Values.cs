@@ -75,11 +75,12 @@ internal abstract partial class ManagedLock
     private void ThrowIfNotWritable(string what)
     {
         ThrowIfGone($"{what} the value block by the lock on '{Resource}'");
-        if (_state != State.Held || !LockCompatibility.IsExclusive(_held.Mode) || _held.Value.IsNone)
+        bool isConverting = _state != State.Held && _abandoned is null;
+        if (isConverting || !LockCompatibility.IsExclusive(Mode) || _held.Value.IsNone)
         {
-            string why = _state != State.Held ? "is being converted"
+            string why = isConverting ? "is being converted"
                 : _held.Value.IsNone ? $"was granted without {nameof(LockFlags.ValBlk)}"
-                : $"is held in {_held.Mode}";
+                : $"is held in {Mode}";
             throw new ValueBlockException(
                 $"cannot {what} the value block of '{Resource}': the lock {why}; hold it in PW or EX, requested with {nameof(LockFlags.ValBlk)}");
         }

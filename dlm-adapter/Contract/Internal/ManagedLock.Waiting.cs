@@ -1,3 +1,5 @@
+using Cluster.Threading;
+
 namespace Cluster.Locks.Contract;
 
 /// <content>Waiting for an answer, and giving up. Who waits keeps the deadline: it holds whatever becomes of the master.</content>
@@ -29,22 +31,21 @@ internal abstract partial class ManagedLock
     }
 
     private ValueTask<HeldLock> WaitForLockAsync(LockOperation operation, LockWaiter wait, CancellationToken cancellation) =>
-        _options.Timeout is null && !cancellation.CanBeCanceled ? wait.Lock : WaitForLockOrGiveUpAsync(operation, wait, cancellation);
+        _options.Timeout is null && !cancellation.CanBeCanceled ? wait.Lock
+        : WaitAsync(operation, wait, isConversion: false, _options.Timeout, cancellation);
 
-    private async ValueTask<HeldLock> WaitForLockOrGiveUpAsync(LockOperation operation, LockWaiter wait, CancellationToken cancellation)
-    {
-        await WaitAsync(operation, wait, isConversion: false, _options.Timeout, cancellation).ConfigureAwait(false);
-        return this;
-    }
+    private async ValueTask WaitForConversionAsync(
+        LockOperation operation, LockWaiter wait, TimeSpan? timeout, CancellationToken cancellation) =>
+        await WaitAsync(operation, wait, isConversion: true, timeout, cancellation).On(Lanes.Callers);
 
-    private async ValueTask WaitAsync(
+    private async ValueTask<HeldLock> WaitAsync(
         LockOperation operation, LockWaiter wait, bool isConversion, TimeSpan? timeout, CancellationToken cancellation)
     {
         using IDisposable? timed = timeout is not { } span ? null : Timeouts.Start(span, isConversion, () =>
             GiveUp(operation, new LockTimeoutException($"{operation.Mode} on '{Resource}' was not granted within {timeout}")));
         using CancellationTokenRegistration canceled = cancellation.UnsafeRegister(
             _ => GiveUp(operation, new OperationCanceledException(cancellation)), null);
-        await wait.End.ConfigureAwait(false);
+        return await wait.Lock.ConfigureAwait(false);
     }
 
     private void GiveUp(LockOperation operation, Exception reason)
@@ -76,6 +77,7 @@ internal abstract partial class ManagedLock
         else
         {
             SendCancel();
+            _ = AbandonUnlessAnsweredAsync(operation);
         }
     }
 

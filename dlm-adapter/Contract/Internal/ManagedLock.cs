@@ -43,7 +43,7 @@ internal abstract partial class ManagedLock : HeldLock
         {
             lock (_gate)
             {
-                return _held.Mode;
+                return _abandoned?.FormerMode ?? _held.Mode;
             }
         }
     }
@@ -124,6 +124,11 @@ internal abstract partial class ManagedLock : HeldLock
         {
             ThrowIfGone($"convert the lock on '{Resource}' to {mode}");
 
+            if (_abandoned is { } abandoned)
+            {
+                return ConvertAfterAsync(abandoned.Settled.Task, mode, options, cancellation);
+            }
+
             if (_state == State.Converting)
             {
                 throw new LockBusyException(
@@ -132,14 +137,19 @@ internal abstract partial class ManagedLock : HeldLock
             }
 
             change = ChangeByConversion(mode, options.Flags);
-            operation = new LockOperation(mode) { LeavesValue = change.IsWritten };
+            operation = new LockOperation(mode)
+            {
+                LeavesValue = change.IsWritten,
+                KeepsFormerMode = mode != _held.Mode && LockCompatibility.Covers(mode, _held.Mode)
+                    && (options.Flags & FlagsThatMayLoseMode) == 0,
+            };
             _state = State.Converting;
             _operation = operation;
         }
 
         SendConvert(mode, change.Flags == options.Flags ? options : options with { Flags = change.Flags }, change.Value);
         LockWaiter? wait = WaitOf(operation);
-        return wait is not null ? WaitAsync(operation, wait, isConversion: true, options.Timeout, cancellation)
+        return wait is not null ? WaitForConversionAsync(operation, wait, options.Timeout, cancellation)
             : operation.Error is { } error ? ValueTask.FromException(error)
             : default;
     }
@@ -159,6 +169,7 @@ internal abstract partial class ManagedLock : HeldLock
             _state = State.Released;
             _operation?.Complete(new LockReleasedException($"the lock on '{Resource}' was released while an operation on it was in flight"));
             _operation = null;
+            EndAbandoned();
         }
 
         _parent?.Disown(this);
@@ -181,6 +192,7 @@ internal abstract partial class ManagedLock : HeldLock
             ForgetSet(_operation);
             _operation?.Complete(null);
             _operation = null;
+            SettleAbandoned();
         }
     }
 
@@ -205,6 +217,7 @@ internal abstract partial class ManagedLock : HeldLock
             operation?.Complete(isRequest && failure == LockFailure.NotFound
                 ? new OrphanNotFoundException($"there is no orphan of '{Resource}' to adopt{Suffix(text)}")
                 : ToException(operation, failure, text));
+            EndAbandoned();
         }
 
         if (held is null)
@@ -221,6 +234,7 @@ internal abstract partial class ManagedLock : HeldLock
         {
             _operation?.Complete(_loss.ToException(Space));
             _operation = null;
+            EndAbandoned();
             return _state is State.Held or State.Converting;
         }
     }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Cluster.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Contract;
@@ -16,7 +17,7 @@ internal sealed partial class NoticeDispatcher : IAsyncDisposable
     public NoticeDispatcher(ILogger logger)
     {
         _logger = logger;
-        _loop = Task.Run(RunAsync);
+        _loop = RunAsync();
     }
 
     public void Post(HeldLock held, LockMode mode, Action<HeldLock, LockMode> callback) =>
@@ -28,14 +29,14 @@ internal sealed partial class NoticeDispatcher : IAsyncDisposable
         _notices.Writer.TryComplete();
         if (!_onLoop.Value)
         {
-            await _loop.ConfigureAwait(false);
+            await _loop.On(Lanes.Callers);
         }
     }
 
     private async Task RunAsync()
     {
         _onLoop.Value = true;
-        await foreach (Notice notice in _notices.Reader.ReadAllAsync().ConfigureAwait(false))
+        while (await _notices.Reader.WaitToReadAsync().PostedTo(Lanes.Callers) && _notices.Reader.TryRead(out Notice notice))
         {
             try
             {

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Contract;
 
@@ -17,7 +18,7 @@ internal sealed class WaitTimer(TimeProvider time, LockTableMutations mutations 
     private MonotonicTime Now => default(MonotonicTime) + time.GetElapsedTime(_origin);
 
     /// <summary>
-    /// Calls <paramref name="onTimeout"/> on the thread pool, unless the result is disposed first. Disposing waits for a call
+    /// Calls <paramref name="onTimeout"/> on another thread, unless the result is disposed first. Disposing waits for a call
     /// that has begun, so a timeout never cancels the lock's next operation.
     /// </summary>
     public IDisposable Start(TimeSpan timeout, bool isConversion, Action onTimeout)
@@ -38,7 +39,7 @@ internal sealed class WaitTimer(TimeProvider time, LockTableMutations mutations 
         {
             while (_deadlines.TakeOverdue(Now) is Wait overdue)
             {
-                ThreadPool.UnsafeQueueUserWorkItem(overdue, preferLocal: false); // one that blocks delays no other
+                Lanes.Library.Queue(overdue); // one that blocks delays no other
             }
 
             _armedFor = MonotonicTime.DistantPast; // a timer may fire early

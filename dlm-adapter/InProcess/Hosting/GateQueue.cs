@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Hosting;
 
@@ -36,7 +37,7 @@ internal sealed class GateQueue(Lock gate) : IThreadPoolWorkItem
         queue.Enqueue(action);
         if (Interlocked.Increment(ref _unfinished) == 1)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Lanes.Library.Queue(this);
         }
     }
 

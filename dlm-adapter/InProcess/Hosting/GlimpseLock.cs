@@ -1,6 +1,7 @@
 using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Mastering;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Hosting;
 
@@ -23,9 +24,9 @@ internal sealed class GlimpseLock : HostedLock
         try
         {
             host.Request(own, resource, LockMode.NL, LockFlags.Expedite, default);
-            await own._answered.Task.WaitAsync(timeout, cancellation).ConfigureAwait(false);
+            await own._answered.Task.Within(Lanes.Callers, timeout, cancellation).On(Lanes.Callers);
             result = await host.Inquiries.InquireAsync(own, InquiryTopic.Writers, deadline - host.Now)
-                .WaitAsync(cancellation).ConfigureAwait(false);
+                .Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
         }
         catch (TimeoutException)
         {

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Membership;
+using Cluster.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -43,16 +44,16 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
 
     public void Start(Func<CancellationToken, Task> timer)
     {
-        Task ticking = Task.Run(() => GuardAsync(timer));
+        Task ticking = GuardAsync(timer);
         _loops = Task.WhenAll(
-            Task.Run(() => GuardAsync(FollowGroupAsync)),
-            Task.Run(() => GuardAsync(AcknowledgeAsync)),
-            Task.Run(() => GuardAsync(async stop =>
+            GuardAsync(FollowGroupAsync),
+            GuardAsync(AcknowledgeAsync),
+            GuardAsync(async stop =>
             {
-                await LeaveWhenUnfitAsync(stop).ConfigureAwait(false);
+                await LeaveWhenUnfitAsync(stop).On(Lanes.Library);
                 _outOfGroup.TrySetResult();
-            })),
-            Task.Run(() => GuardAsync(FollowNodeAsync)),
+            }),
+            GuardAsync(FollowNodeAsync),
             ticking);
 
         // Not one of the loops: they are stopped before the member leaves, and leaving may have to wait for quorum.
@@ -96,13 +97,14 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
         }
 
         host.End("this member is leaving");
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _loops.ConfigureAwait(false);
+        await Lanes.Library.Yield();
+        _stop.Cancel();
+        await _loops.On(Lanes.Library);
         try
         {
             // Leaves unless that was done; after the end of an incarnation it tells the daemon that nothing acts for the old one
             // any more.
-            await DisposeGroupAsync().WaitAsync(LeaveTimeout).ConfigureAwait(false);
+            await DisposeGroupAsync().Within(Lanes.Library, LeaveTimeout).On(Lanes.Library);
         }
         catch (Exception e)
         {
@@ -116,7 +118,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
     {
         try
         {
-            await host.GroupMembership.DisposeAsync().ConfigureAwait(false);
+            await host.GroupMembership.DisposeAsync().On(Lanes.Library);
         }
         finally
         {
@@ -128,7 +130,8 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
     {
         try
         {
-            await loop(_stop.Token).ConfigureAwait(false);
+            await Lanes.Library.Yield();
+            await loop(_stop.Token).On(Lanes.Library);
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
@@ -143,9 +146,10 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
 
     private async Task FollowGroupAsync(CancellationToken stop)
     {
-        await foreach (GroupChange change in host.GroupMembership.Changes.ReadAllAsync(stop).ConfigureAwait(false))
+        ChannelReader<GroupChange> changes = host.GroupMembership.Changes;
+        while (await changes.WaitToReadAsync(stop).PostedTo(Lanes.Library))
         {
-            switch (change)
+            switch (changes.TryRead(out GroupChange? change) ? change : null)
             {
                 case GroupChange.Stopped stopped:
                     logger.LogStopped(host.Name, host.Id.Value, stopped.Generation.Value, stopped.Reason);
@@ -176,7 +180,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
                     logger.LogReady(host.Name, host.Id.Value, ready.Generation.Value);
                     break;
                 case GroupChange.Ended ended:
-                    await EndAsync(ended.Reason, ended.IsSetAside, stop).ConfigureAwait(false);
+                    await EndAsync(ended.Reason, ended.IsSetAside, stop).On(Lanes.Library);
                     return;
             }
         }
@@ -194,7 +198,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
             }
 
             onSetAside(reason);
-            await Task.Delay(HandOverTimeout, stop).ConfigureAwait(false);
+            await Task.Delay(HandOverTimeout, Lanes.Library.Time, stop).On(Lanes.Library);
         }
 
         // The daemons of all releases word an expulsion so.
@@ -206,8 +210,11 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
     {
         try
         {
-            await foreach (MembershipSnapshot seen in membership.SnapshotsAsync(stop).ConfigureAwait(false))
+            IAsyncEnumerator<MembershipSnapshot> snapshots = membership.SnapshotsAsync(stop).GetAsyncEnumerator(stop);
+            await using var disposal = snapshots.ConfigureAwait(false);
+            while (await snapshots.MoveNextAsync().PostedTo(Lanes.Library))
             {
+                MembershipSnapshot seen = snapshots.Current;
                 _suspects = [.. seen.Nodes.Where(node => node.IsSuspect).Select(node => node.Id)];
                 _isMaintained = seen.Find(seen.Self) is { IsMaintained: true };
                 bool isDrained = seen.Find(seen.Self) is { IsDraining: true };
@@ -229,23 +236,24 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
 
     private async Task AcknowledgeAsync(CancellationToken stop)
     {
-        await foreach (Generation generation in _recovered.Reader.ReadAllAsync(stop).ConfigureAwait(false))
+        ChannelReader<Generation> recovered = _recovered.Reader;
+        while (await recovered.WaitToReadAsync(stop).PostedTo(Lanes.Library) && recovered.TryRead(out Generation generation))
         {
             logger.LogRecovered(host.Name, host.Id.Value, generation.Value);
-            while (!await TryAcknowledgeAsync(generation, stop).ConfigureAwait(false) && !_recovered.Reader.TryPeek(out _))
+            while (!await TryAcknowledgeAsync(generation, stop).On(Lanes.Library) && !_recovered.Reader.TryPeek(out _))
             {
-                await Task.Delay(AcknowledgePause, stop).ConfigureAwait(false);
+                await Task.Delay(AcknowledgePause, Lanes.Library.Time, stop).On(Lanes.Library);
             }
         }
     }
 
     private async Task<bool> TryAcknowledgeAsync(Generation generation, CancellationToken stop)
     {
-        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        deadline.CancelAfter(AcknowledgeTimeout);
+        using CancellationTokenSource timeout = new(AcknowledgeTimeout, Lanes.Library.Time);
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            await host.GroupMembership.AcknowledgeAsync(generation, deadline.Token).ConfigureAwait(false);
+            await host.GroupMembership.AcknowledgeAsync(generation, deadline.Token).On(Lanes.Library);
             return true;
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
@@ -259,31 +267,31 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
     // A member whose space has ended is not hung, though it stays in the group until its users have given up their locks.
     private async Task ReportUntilLeftAsync(Task ticking)
     {
-        await ticking.ConfigureAwait(false);
+        await ticking.On(Lanes.Library);
         while (!_outOfGroup.Task.IsCompleted)
         {
             ReportHealth();
-            await _outOfGroup.Task.WaitAsync(ReportInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _outOfGroup.Task.Within(Lanes.Library, ReportInterval).EndOn(Lanes.Library);
         }
     }
 
     /// <summary>The others wait for a member that can be one no more: it leaves without its user's help.</summary>
     private async Task LeaveWhenUnfitAsync(CancellationToken stop)
     {
-        await _unused.Task.WaitAsync(stop).ConfigureAwait(false);
-        while (!await TryLeaveAsync(stop).ConfigureAwait(false))
+        await _unused.Task.Within(Lanes.Library, null, stop).On(Lanes.Library);
+        while (!await TryLeaveAsync(stop).On(Lanes.Library))
         {
-            await Task.Delay(AcknowledgePause, stop).ConfigureAwait(false);
+            await Task.Delay(AcknowledgePause, Lanes.Library.Time, stop).On(Lanes.Library);
         }
     }
 
     private async Task<bool> TryLeaveAsync(CancellationToken stop)
     {
-        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        deadline.CancelAfter(LeaveTimeout);
+        using CancellationTokenSource timeout = new(LeaveTimeout, Lanes.Library.Time);
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            await host.GroupMembership.LeaveAsync(deadline.Token).ConfigureAwait(false);
+            await host.GroupMembership.LeaveAsync(deadline.Token).On(Lanes.Library);
             return true;
         }
         catch (Exception e) when (!stop.IsCancellationRequested)

@@ -1,4 +1,5 @@
 using Cluster.Locks.Mastering;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Hosting;
 
@@ -20,14 +21,14 @@ internal sealed class HostInquiries(LockSpaceHost host)
                     s.Open.Add(s.Core.Inquire(s.held.Id, s.topic, s.tokens, now + s.timeout, now), s.result));
         }
 
-        await ((Task)result.Task).WaitAsync(host.Loss.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await result.Task.Within(Lanes.Callers, null, host.Loss.Token).EndOn(Lanes.Callers);
         return result.Task.IsCompleted ? result.Task.Result : new InquiryResult(0, InquiryEnd.LockGone);
     }
 
     /// <summary>The first of so many tokens for the users of an exclusive lock; none if they were not reserved in time.</summary>
     public async Task<FencingToken> ReserveTokensAsync(HostedLock held, int tokens, TimeSpan timeout) => tokens == 0
         ? FencingToken.None
-        : (await InquireAsync(held, InquiryTopic.Tokens, timeout, tokens).ConfigureAwait(false)).Report?.FirstToken ?? default;
+        : (await InquireAsync(held, InquiryTopic.Tokens, timeout, tokens).On(Lanes.Callers)).Report?.FirstToken ?? default;
 
     /// <summary>The node of a member; empty for one that has left.</summary>
     public string NodeOf(Membership.MemberId member)

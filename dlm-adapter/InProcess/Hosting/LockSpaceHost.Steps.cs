@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Cluster.Consensus;
 using Cluster.Locks.Mastering;
 using Cluster.Membership;
+using Cluster.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -211,10 +212,10 @@ internal sealed partial class LockSpaceHost
 
     private async Task TickAsync(CancellationToken stop)
     {
-        using PeriodicTimer timer = new(TickInterval);
+        using PeriodicTimer timer = new(TickInterval, Lanes.Clock);
         try
         {
-            await TickAsync(timer, stop).ConfigureAwait(false);
+            await TickAsync(timer, stop).On(Lanes.Library);
         }
         finally
         {
@@ -229,7 +230,7 @@ internal sealed partial class LockSpaceHost
     {
         TickPace pace = new(timer);
         long reportedAt = Stopwatch.GetTimestamp();
-        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stop).PostedTo(Lanes.Library))
         {
             lock (Gate)
             {

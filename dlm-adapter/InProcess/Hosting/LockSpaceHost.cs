@@ -5,6 +5,7 @@ using Cluster.Locks.Inspection;
 using Cluster.Locks.Mastering;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -35,6 +36,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         _inbox = network.Inbox;
         GroupMembership = group;
         Endpoint = endpoint;
+        Timeouts = new WaitTimer(options.Time ?? Lanes.Library.Time);
         GateQueue = new GateQueue(Gate);
         Core = new LockSpaceCore(OptionsOfCore(options, group.Id));
         Core.WatchDroppedDeclarations((sender, fault) => LogDroppedDeclaration(Name, sender.Value, fault));
@@ -108,7 +110,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     /// <summary>The links to the other members. Used under the gate.</summary>
     public MemberPort Port { get; }
 
-    public WaitTimer Timeouts { get; } = new(TimeProvider.System);
+    public WaitTimer Timeouts { get; }
 
     public HostInquiries Inquiries { get; }
 
@@ -156,11 +158,11 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         _ = new LockSpaceCore(OptionsOfCore(options, new MemberId(1)));
         LockSpaceHost? host = null;
         MembershipSnapshot cluster = options.Advertise is null && NodeAddresses.IsWildcard(network.EndPoint.Address)
-            ? await NodeAddresses.WhenCurrentAsync(membership, cancellation).ConfigureAwait(false)
+            ? await NodeAddresses.WhenCurrentAsync(membership, cancellation).On(Lanes.Callers)
             : membership.Current;
         string endpoint = options.Advertise ?? NodeAddresses.ToAdvertise(network.EndPoint, cluster);
         network.Attach(options.Link, endpoint);
-        await NodeAddresses.WarmAsync(membership, network, endpoint, cancellation).ConfigureAwait(false);
+        await NodeAddresses.WarmAsync(membership, network, endpoint, cancellation).On(Lanes.Callers);
         GroupJoinOptions join = new(options.Name, endpoint, options.RequiredEvidence)
         {
             Kind = options.Kind,
@@ -176,14 +178,14 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
             Holders = options.Holders,
             ReportsHealth = true,
         };
-        IGroupMembership group = await membership.JoinGroupAsync(join, cancellation).ConfigureAwait(false);
+        IGroupMembership group = await membership.JoinGroupAsync(join, cancellation).On(Lanes.Callers);
         try
         {
             host = new LockSpaceHost(membership, group, network, endpoint, options);
         }
         catch
         {
-            await group.DisposeAsync().ConfigureAwait(false);
+            await group.DisposeAsync().On(Lanes.Callers);
             throw;
         }
 
@@ -198,7 +200,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     /// <inheritdoc cref="GroupDuties.DisposeAsync"/>
     public async ValueTask DisposeAsync()
     {
-        await _duties.DisposeAsync().ConfigureAwait(false);
+        await _duties.DisposeAsync().On(Lanes.Callers);
         lock (Gate)
         {
             if (IsEnded) // Otherwise another call is still on its way here.
@@ -207,7 +209,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
             }
         }
 
-        await (_options.Testimonies?.FlushAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        await (_options.Testimonies?.FlushAsync() ?? Task.CompletedTask).On(Lanes.Callers);
     }
 
     private static LockSpaceOptions OptionsOfCore(LockSpaceHostOptions options, MemberId self) => new()

@@ -75,6 +75,9 @@ internal sealed record LockSpaceHostOptions
     /// <summary>Where to log.</summary>
     public required ILogger Logger { get; init; }
 
+    /// <summary>The time in which requests time out; null: real time.</summary>
+    public TimeProvider? Time { get; init; }
+
     /// <summary>The lease's clock.</summary>
     public Func<MonotonicTime> Clock { get; init; } = static () => BootTime.Now;
 }

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Hosting;
 
@@ -23,6 +24,9 @@ internal sealed class SummaryPublisher(LockSpaceHost host)
         _answer = host.Core.NextSummary(isWanted, now) is { } next ? PublishAsync(next.Serial, next.Text) : null;
     }
 
-    private Task<bool> PublishAsync(ulong serial, string text) =>
-        Task.Run(() => host.GroupMembership.TrySummarizeAsync(serial, text, host.Loss.Token));
+    private async Task<bool> PublishAsync(ulong serial, string text)
+    {
+        await Lanes.Library.Yield();
+        return await host.GroupMembership.TrySummarizeAsync(serial, text, host.Loss.Token).On(Lanes.Library);
+    }
 }

@@ -8,15 +8,23 @@ namespace Cluster.Locks.InProcess.Testing;
 /// <summary>What a lock manager needs of its daemon, from an <see cref="InMemoryCluster"/>. Users never get one.</summary>
 internal sealed class InMemoryClient(InMemoryCluster cluster, InMemoryNode node) : IMembershipClient
 {
-    public ILease Lease => node.Lease;
+    public ILease Lease { get; } = node.Lease;
 
     public MembershipSnapshot Current => cluster.SnapshotAt(node);
 
-    /// <summary>Only the first: a lock manager follows them to notice a drain, and these nodes are never drained.</summary>
     public async IAsyncEnumerable<MembershipSnapshot> SnapshotsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        yield return Current;
-        await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(false);
+        while (true)
+        {
+            Task changed;
+            lock (cluster.Gate)
+            {
+                changed = cluster.NextChange;
+            }
+
+            yield return Current;
+            await changed.WaitAsync(cancellation).ConfigureAwait(false);
+        }
     }
 
     public IAsyncEnumerable<ClusterEvent> WatchAsync(EventPosition after, CancellationToken cancellation) =>

@@ -21,6 +21,26 @@ public sealed class InMemoryCluster : IAsyncDisposable
     // Stands for the position in the replicated log, from which incarnations and members get their numbers.
     private ulong _index;
     private bool _isDisposed;
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Makes an empty cluster that runs in real time.</summary>
+    public InMemoryCluster()
+    {
+    }
+
+    /// <summary>Makes an empty cluster whose requests time out only when the test advances <paramref name="time"/>.</summary>
+    /// <param name="time">Such as a FakeTimeProvider. Advancing it also brings the next search for deadlocks forward.</param>
+    public InMemoryCluster(TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        Time = time == TimeProvider.System ? null : time;
+    }
+
+    /// <summary>Null for real time.</summary>
+    internal TimeProvider? Time { get; }
+
+    /// <summary>Ends with the next change of a node. Read under the gate.</summary>
+    internal Task NextChange => _changed.Task;
 
     /// <summary>Guards the nodes and the groups. No lock manager is called under it.</summary>
     internal Lock Gate { get; } = new();
@@ -47,7 +67,7 @@ public sealed class InMemoryCluster : IAsyncDisposable
                 throw new ArgumentException($"cannot add node {name}: it exists; choose another name", nameof(name));
             }
 
-            InMemoryNode added = new(this, new NodeId((uint)_nodes.Count + 1), name, new Incarnation(++_index));
+            InMemoryNode added = new(this, new NodeId((uint)_nodes.Count + 1), name, NextIncarnation());
             _nodes.Add(added);
             return added;
         }
@@ -77,7 +97,11 @@ public sealed class InMemoryCluster : IAsyncDisposable
     {
         lock (Gate)
         {
-            NodeSnapshot[] nodes = [.. _nodes.Select(node => new NodeSnapshot(node.Id, node.Name, node.Incarnation, node.State))];
+            NodeSnapshot[] nodes =
+            [
+                .. _nodes.Select(node =>
+                    new NodeSnapshot(node.Id, node.Name, node.Incarnation, node.State) { IsDraining = node.IsDraining }),
+            ];
             return new MembershipSnapshot(EventPosition.AfterIndex(_index), new Epoch(_index), self.Id, nodes);
         }
     }
@@ -97,7 +121,7 @@ public sealed class InMemoryCluster : IAsyncDisposable
             ThrowIfDisposed();
             if (node.State != NodeLifeState.Up)
             {
-                throw new MembershipException($"cannot join {options.Group}: node {node.Name} has failed; add another node");
+                throw new MembershipException($"cannot join {options.Group}: node {node.Name} has failed; restart it");
             }
 
             if (!Groups.TryGetValue(options.Group, out InMemoryGroup? group))
@@ -109,10 +133,21 @@ public sealed class InMemoryCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Called under the gate.</summary>
+    internal Incarnation NextIncarnation() => new(++_index);
+
+    /// <summary>Has the members read the nodes again. Called under the gate.</summary>
+    internal void Publish()
+    {
+        _index++;
+        _changed.SetResult();
+        _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
     /// <summary>Sets a node's state, and has the groups act on it. Called under the gate.</summary>
     internal void Change(InMemoryNode node, NodeLifeState state)
     {
-        _index++;
+        Publish();
         node.State = state;
         foreach (InMemoryGroup group in Groups.Values)
         {

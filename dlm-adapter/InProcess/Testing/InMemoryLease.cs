@@ -7,11 +7,13 @@ namespace Cluster.Locks.InProcess.Testing;
 /// A lease that renews itself until a test lets it lapse, and the node's clock. A deadline that was given out can't be taken
 /// back, so a lapse moves the clock past it.
 /// </summary>
-internal sealed class InMemoryLease : ILease
+/// <param name="skipped">A test's time, which is added to the real one: the lock manager needs a clock that runs.</param>
+internal sealed class InMemoryLease(TimeProvider? skipped = null) : ILease
 {
     private const long TermNs = 120_000_000_000;
 
     private readonly Lock _gate = new();
+    private readonly long _origin = skipped?.GetTimestamp() ?? 0;
     private long _aheadNs;
     private long _deadlineNs = BootTime.Now.Nanoseconds + TermNs;
     private bool _hasLapsed;
@@ -20,7 +22,9 @@ internal sealed class InMemoryLease : ILease
 
     public bool IsHeld => ReadClock().Nanoseconds + (TermNs / 2) < Deadline.Nanoseconds || TryExtend();
 
-    public MonotonicTime ReadClock() => new(BootTime.Now.Nanoseconds + Volatile.Read(ref _aheadNs));
+    public MonotonicTime ReadClock() =>
+        new MonotonicTime(BootTime.Now.Nanoseconds + Volatile.Read(ref _aheadNs))
+        + (skipped?.GetElapsedTime(_origin) ?? TimeSpan.Zero);
 
     public void Advance(TimeSpan span) => Interlocked.Add(ref _aheadNs, span.Ticks * TimeSpan.NanosecondsPerTick);
 

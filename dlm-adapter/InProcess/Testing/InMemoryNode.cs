@@ -4,6 +4,7 @@ using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
 using Cluster.Membership;
+using Cluster.Threading;
 
 namespace Cluster.Locks.InProcess.Testing;
 
@@ -19,6 +20,7 @@ public sealed class InMemoryNode
         Id = id;
         Name = name;
         Incarnation = incarnation;
+        Lease = new InMemoryLease(cluster.Time);
     }
 
     /// <summary>The name that it was added with.</summary>
@@ -26,9 +28,11 @@ public sealed class InMemoryNode
 
     internal NodeId Id { get; }
 
-    internal Incarnation Incarnation { get; }
+    internal Incarnation Incarnation { get; private set; }
 
-    internal InMemoryLease Lease { get; } = new();
+    internal InMemoryLease Lease { get; private set; }
+
+    internal bool IsDraining { get; private set; }
 
     /// <summary>Guarded by the cluster's gate, as is <see cref="Spaces"/>.</summary>
     internal NodeLifeState State { get; set; } = NodeLifeState.Up;
@@ -44,8 +48,9 @@ public sealed class InMemoryNode
     public async Task<LockSpace> JoinAsync(LockSpaceSettings settings, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(settings);
+        NodeNetworks networks = new() { SharesPool = true };
         MemberNetwork network = _cluster.UsesSockets
-            ? MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), Id, settings.Logger, defersAcks: true)
+            ? MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), Id, settings.Logger, networks, defersAcks: true)
             : MemberNetwork.WithoutSockets(Id, settings.Logger);
         if (!_cluster.UsesSockets)
         {
@@ -56,7 +61,8 @@ public sealed class InMemoryNode
         try
         {
             InMemoryClient client = new(_cluster, this);
-            space = await LockManager.JoinAsync(client, settings, network, Lease.ReadClock, cancellation).ConfigureAwait(false);
+            space = await LockManager.JoinAsync(client, settings, network, Lease.ReadClock, cancellation, _cluster.Time)
+                .On(Lanes.Callers);
             lock (_cluster.Gate)
             {
                 _cluster.ThrowIfDisposed();
@@ -66,7 +72,7 @@ public sealed class InMemoryNode
         }
         catch
         {
-            await ((IAsyncDisposable?)space ?? network).DisposeAsync().ConfigureAwait(false);
+            await ((IAsyncDisposable?)space ?? network).DisposeAsync().On(Lanes.Callers);
             throw;
         }
     }
@@ -85,7 +91,7 @@ public sealed class InMemoryNode
         {
             if (State != NodeLifeState.Up)
             {
-                throw new InvalidOperationException($"cannot renew the lease of node {Name}: it has failed; add another node");
+                throw new InvalidOperationException($"cannot renew the lease of node {Name}: it has failed; restart it");
             }
 
             Lease.Renew();
@@ -127,6 +133,37 @@ public sealed class InMemoryNode
         lock (_cluster.Gate)
         {
             _cluster.Change(this, NodeLifeState.Fenced);
+        }
+    }
+
+    /// <summary>
+    /// Fences the node unless that is done, and brings it back as a new incarnation, as a power cycle does. Its former lock
+    /// spaces stay lost, so join again. A drain goes on.
+    /// </summary>
+    public void Restart()
+    {
+        Fence();
+        lock (_cluster.Gate)
+        {
+            (Incarnation, Lease, State) = (_cluster.NextIncarnation(), new InMemoryLease(_cluster.Time), NodeLifeState.Up);
+            _cluster.Publish();
+        }
+    }
+
+    /// <summary>
+    /// Drains the node: its lock spaces soon signal <see cref="ILockSpace.LeaveRequested"/>. They keep their locks.
+    /// </summary>
+    public void Drain() => SetDraining(true);
+
+    /// <summary>Ends a drain. Shortly afterwards <see cref="ILockSpace.LeaveRequested"/> is a new token.</summary>
+    public void CancelDrain() => SetDraining(false);
+
+    private void SetDraining(bool isDraining)
+    {
+        lock (_cluster.Gate)
+        {
+            IsDraining = isDraining;
+            _cluster.Publish();
         }
     }
 }

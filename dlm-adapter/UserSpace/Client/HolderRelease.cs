@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Locks.UserSpace.Client;
 
@@ -86,7 +87,7 @@ internal sealed class HolderRelease
                 _unconfirmed.Add(session);
                 if (_unconfirmed.Count == 1)
                 {
-                    _ = Task.Run(() => ReportAsync(socketPath));
+                    _ = ReportAsync(socketPath);
                 }
             }
 
@@ -96,6 +97,7 @@ internal sealed class HolderRelease
 
     private async Task ReportAsync(string socketPath)
     {
+        await Lanes.Library.Yield();
         for (TimeSpan pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
             ReleaseHolder request = new() { Member = _member };
@@ -107,8 +109,8 @@ internal sealed class HolderRelease
                 request.IsLast = IsUnused;
             }
 
-            ServerMessage? answer = await TryAskAsync(socketPath, request).ConfigureAwait(false);
-            if (answer?.HolderReleased is { IsDone: true } || await TryReleaseAtDaemonAsync().ConfigureAwait(false))
+            ServerMessage? answer = await TryAskAsync(socketPath, request).On(Lanes.Library);
+            if (answer?.HolderReleased is { IsDone: true } || await TryReleaseAtDaemonAsync().On(Lanes.Library))
             {
                 lock (s_gate)
                 {
@@ -121,8 +123,7 @@ internal sealed class HolderRelease
                 }
             }
 
-            Task paused = Task.Delay(answer?.Refused is null ? pause : PauseAfterRefusal);
-            await Task.WhenAny(paused, lastClosed.Task).ConfigureAwait(false);
+            await lastClosed.Task.Within(Lanes.Library, answer?.Refused is null ? pause : PauseAfterRefusal).EndOn(Lanes.Library);
         }
     }
 
@@ -135,9 +136,15 @@ internal sealed class HolderRelease
                 return Task.FromResult(false);
             }
 
-            Task<bool> released = Task.Run(() => StoppingDaemon.TryReleaseAsync(_stopSocket, _member));
+            Task<bool> released = ReleaseAsync();
             _releasing = released;
             return released;
+        }
+
+        async Task<bool> ReleaseAsync()
+        {
+            await Lanes.Library.Yield();
+            return await StoppingDaemon.TryReleaseAsync(_stopSocket, _member).On(Lanes.Library);
         }
     }
 
@@ -149,18 +156,19 @@ internal sealed class HolderRelease
         }
     }
 
-    private static async Task<ServerMessage?> TryAskAsync(string socketPath, ReleaseHolder request)
+    /// <summary>Sends a report on a connection of its own. Null: there is no answer.</summary>
+    public static async Task<ServerMessage?> TryAskAsync(string socketPath, ReleaseHolder request)
     {
         try
         {
-            using CancellationTokenSource deadline = new(AnswerTimeout);
+            using CancellationTokenSource deadline = new(AnswerTimeout, Lanes.Library.Time);
             using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).ConfigureAwait(false);
-            MessageConnection<ClientMessage, ServerMessage> connection = new(new NetworkStream(socket), ServerMessage.Parser);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).On(Lanes.Library);
+            MessageConnection<ClientMessage, ServerMessage> connection = new(ClientLoop.Open(socket), ServerMessage.Parser);
             await using (connection.ConfigureAwait(false))
             {
                 connection.TrySend(new ClientMessage { ReleaseHolder = request });
-                return await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
+                return await connection.ReceiveAsync(deadline.Token).On(Lanes.Library);
             }
         }
         catch (Exception e) when (e is SocketException or IOException or InvalidDataException or OperationCanceledException)

@@ -1,10 +1,11 @@
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Locks.UserSpace.Client;
 
 /// <content>
-/// The end of the session. lockd is notified that the locks may pass on only when the user has disposed each of them, or the
+/// The end of the session. lockd is notified that the locks may pass on only when the user has disposed them, or the
 /// client: until then the user may still act on them.
 /// </content>
 public sealed partial class LockdClient
@@ -15,6 +16,9 @@ public sealed partial class LockdClient
     private volatile bool _isGoodbyeConfirmed;
     private int _disconnected;
     private int _disposed;
+
+    // Of a session that ClusterLocks has opened: its own, and one for each call that may still make a request.
+    private int _pins = 1;
 
     /// <summary>
     /// After <see cref="DisposeAsync"/>: lockd may have missed releases, so a persistent lock may stay as an orphan although it
@@ -39,14 +43,30 @@ public sealed partial class LockdClient
         Send(new ClientMessage { Goodbye = new Goodbye() });
         if (_hasRequested && _connection.IsTracked)
         {
-            await _reading.WaitAsync(GoodbyeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _reading.Within(Lanes.Callers, GoodbyeTimeout).EndOn(Lanes.Callers);
         }
 
         _connection.GiveUp();
-        await _connection.CloseAsync().ConfigureAwait(false);
-        await _reading.ConfigureAwait(false);
+        await _connection.CloseAsync().On(Lanes.Callers);
+        await _reading.On(Lanes.Callers);
         CloseIfUnused();
-        await _notices.DisposeAsync().ConfigureAwait(false);
+        await _notices.DisposeAsync().On(Lanes.Callers);
+    }
+
+    internal bool IsDisposed => Volatile.Read(ref _disposed) != 0;
+
+    /// <summary>Keeps the session open for a further user. The caller has a pin already.</summary>
+    internal void Pin() => Interlocked.Increment(ref _pins);
+
+    /// <summary>Without a pin, the session is disposed when its last lock is released.</summary>
+    internal ValueTask UnpinAsync() => Interlocked.Decrement(ref _pins) == 0 && _locks.IsEmpty ? DisposeAsync() : default;
+
+    private void DisposeIfUnpinned()
+    {
+        if (Volatile.Read(ref _pins) == 0 && _locks.IsEmpty)
+        {
+            Lanes.Library.Queue(() => _ = DisposeAsync().AsTask());
+        }
     }
 
     // After the loss; called whenever a condition may have become true.
@@ -54,6 +74,11 @@ public sealed partial class LockdClient
     {
         if (Volatile.Read(ref _disposed) == 0 && !_locks.IsEmpty)
         {
+            if (Volatile.Read(ref _disconnected) != 0)
+            {
+                ReportKept();
+            }
+
             return;
         }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Locks.UserSpace.Client;
 
@@ -28,7 +29,7 @@ public sealed partial class LockdClient
                 throw _loss.ToException(Name);
             }
 
-            return await asked.Answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
+            return await asked.Answer.Task.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
         }
         finally
         {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Locks.UserSpace.Client;
 
@@ -33,7 +34,7 @@ public sealed partial class LockdClient : ILockSpace
         _connection = connection;
         Owner = options.Owner;
         _notices = new NoticeDispatcher(options.Logger);
-        _reading = Task.Run(ReadAsync);
+        _reading = ReadAsync();
     }
 
     /// <inheritdoc/>
@@ -52,7 +53,7 @@ public sealed partial class LockdClient : ILockSpace
     /// <remarks>A client that holds nothing is not waited for: its session ends (<see cref="Lost"/>), and with it requests that wait.</remarks>
     public CancellationToken LeaveRequested => _leave.Token;
 
-    internal WaitTimer Timeouts { get; } = new(TimeProvider.System);
+    internal WaitTimer Timeouts { get; } = new(Lanes.Library.Time);
 
     /// <summary>Connects to the lockd at <paramref name="socketPath"/> and opens a session in <paramref name="space"/>.</summary>
     /// <exception cref="LockdConnectException">lockd is not there, does not answer, or refused.</exception>
@@ -65,14 +66,14 @@ public sealed partial class LockdClient : ILockSpace
         string socketPath, string space, LockdClientOptions options, CancellationToken cancellation = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(options.ReplayWindow ?? TimeSpan.Zero, TimeSpan.Zero);
-        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        deadline.CancelAfter(options.ConnectTimeout);
+        using CancellationTokenSource timeout = new(options.ConnectTimeout, Lanes.Library.Time);
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         MessageConnection<ClientMessage, ServerMessage>? connection = null;
         bool connected = false;
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).On(Lanes.Callers);
             connection = new MessageConnection<ClientMessage, ServerMessage>(
                 ClientLoop.Open(socket), ServerMessage.Parser, new QueueBudget(ResumableConnection.MaxQueuedBytes));
             Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
@@ -80,7 +81,7 @@ public sealed partial class LockdClient : ILockSpace
             hello.AnswersGlimpses = hello.TakesPressure = true;
             hello.HeirStart = options.HeirStartTicks;
             connection.TrySend(new ClientMessage { Hello = hello });
-            ServerMessage answer = await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
+            ServerMessage answer = await connection.ReceiveAsync(deadline.Token).On(Lanes.Callers);
             if (answer.KindCase != ServerMessage.KindOneofCase.Welcome)
             {
                 string reason = answer.Refused?.Reason ?? $"it answered {answer.KindCase} to the greeting; is this lockd's socket?";
@@ -92,7 +93,7 @@ public sealed partial class LockdClient : ILockSpace
 
             connected = true;
             ResumableConnection resumable = new(socketPath, hello, answer.Welcome, socket, connection, options);
-            await resumable.Holders.AddAsync(answer.Welcome).ConfigureAwait(false);
+            await resumable.Holders.AddAsync(answer.Welcome).On(Lanes.Callers);
             return new LockdClient(space, answer.Welcome, resumable, options);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -117,7 +118,7 @@ public sealed partial class LockdClient : ILockSpace
             {
                 if (connection is not null)
                 {
-                    await connection.DisposeAsync().ConfigureAwait(false);
+                    await connection.DisposeAsync().On(Lanes.Callers);
                 }
 
                 socket.Dispose();
@@ -151,6 +152,11 @@ public sealed partial class LockdClient : ILockSpace
         ulong number = NextNumber();
         RemoteLock taken = new(this, number, name.ToString(), parent, options, _loss, _notices);
         _hasRequested = true;
+        if (options is not null && (options.Flags & LockFlags.Orphan) != 0)
+        {
+            _hasAdopted = true;
+        }
+
         _locks[number] = taken;
         ValueTask<HeldLock> result;
         try
@@ -186,7 +192,7 @@ public sealed partial class LockdClient : ILockSpace
                 throw _loss.ToException(Name);
             }
 
-            return await answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
+            return await answer.Task.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
         }
         finally
         {
@@ -207,20 +213,28 @@ public sealed partial class LockdClient : ILockSpace
 
     internal void Forget(ulong number)
     {
-        if (_locks.TryRemove(number, out _) && _loss.IsLost)
+        if (!_locks.TryRemove(number, out _))
+        {
+            return;
+        }
+
+        if (_loss.IsLost)
         {
             CloseIfUnused();
         }
+
+        DisposeIfUnpinned();
     }
 
     private ulong NextNumber() => (ulong)Interlocked.Increment(ref _lastNumber);
 
     private async Task ReadAsync()
     {
+        await Lanes.Library.Yield();
         string reason;
         try
         {
-            reason = await _connection.ReadAllAsync(Handle).ConfigureAwait(false);
+            reason = await _connection.ReadAllAsync(Handle).On(Lanes.Library);
         }
         catch (Exception e)
         {
@@ -228,9 +242,10 @@ public sealed partial class LockdClient : ILockSpace
         }
 
         End($"the connection to lockd ended: {reason}");
-        await _connection.AbortAsync().ConfigureAwait(false);
+        await _connection.AbortAsync().On(Lanes.Library);
         Interlocked.Exchange(ref _disconnected, 1);
         CloseIfUnused();
+        DisposeIfUnpinned();
     }
 
     private bool Handle(ServerMessage message)

@@ -2,6 +2,7 @@ using Cluster.Client.Protocol;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Client.Connection;
 
@@ -146,16 +147,15 @@ internal sealed partial class ClientSession
         }
     }
 
-    // Answered on the pool: the next lease must not wait for it.
+    // Answered on another thread: the next lease must not wait for it.
     private void TakeInspect(Inspect asked)
     {
         GroupStay? stay = _stays.Find(known => known.Id.Value == asked.Member);
         PendingJoin? join = _pending.TryGetValue(asked.JoinRequest, out PendingRequest? pending) ? pending as PendingJoin : null;
-        ThreadPool.QueueUserWorkItem(
-            static work => work.Session._send(
-                MemberFrames.Encode(new ClientMessage { Inspected = Inspection.Answer(work.Stay, work.Join, work.Asked) })),
-            (Session: this, Stay: stay, Join: join, Asked: asked),
-            preferLocal: false);
+
+        // A question to no member shows the daemon that this process runs, so it must not queue behind the application's code.
+        Lanes.Lane lane = stay is null && join is null ? Lanes.Library : Lanes.Callers;
+        lane.Queue(() => _send(MemberFrames.Encode(new ClientMessage { Inspected = Inspection.Answer(stay, join, asked) })));
     }
 
     private void TakeResult(RequestResult result)

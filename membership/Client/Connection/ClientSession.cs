@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Cluster.Client.Protocol;
 using Cluster.Membership;
+using Cluster.Threading;
 
 namespace Cluster.Client.Connection;
 
@@ -15,7 +16,7 @@ internal sealed partial class ClientSession : IDisposable
     private readonly List<GroupStay> _stays = [];
     private readonly ulong _process = RandomNumber();
     private readonly TaskCompletionSource _welcomed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Timer _lapse;
+    private readonly ITimer _lapse;
     private Action<byte[]> _send = _ => { };
     private Incarnation _incarnation;
     private ulong _lastRequest;
@@ -27,7 +28,8 @@ internal sealed partial class ClientSession : IDisposable
     private volatile bool _checksKinds;
     private bool _hasKernelGroups;
 
-    public ClientSession() => _lapse = new Timer(_ => LookAtLease());
+    public ClientSession() =>
+        _lapse = Lanes.Library.Time.CreateTimer(_ => LookAtLease(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     /// <summary>The lease.</summary>
     public ClientLease Lease { get; } = new();
@@ -80,7 +82,7 @@ internal sealed partial class ClientSession : IDisposable
 
         try
         {
-            return await pending.Answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
+            return await pending.Answer.Task.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
         }
         catch (OperationCanceledException) when (!farewell)
         {
@@ -127,7 +129,7 @@ internal sealed partial class ClientSession : IDisposable
                     MarkNonce = mark?.Nonce ?? 0,
                 },
             },
-            cancellation).ConfigureAwait(false);
+            cancellation).On(Lanes.Callers);
         if (!result.Accepted)
         {
             throw new MembershipException(result.Detail);
@@ -142,7 +144,7 @@ internal sealed partial class ClientSession : IDisposable
         // A node has one kernel-held member in a group, so a join must not overtake a leave, or the undoing of a cancelled join.
         while (options.KernelLockSpace is not null && PendingChangeOf(options.Group) is { } earlier)
         {
-            await earlier.WaitAsync(cancellation).ConfigureAwait(false);
+            await earlier.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
         }
 
         PendingJoin join;
@@ -186,7 +188,7 @@ internal sealed partial class ClientSession : IDisposable
         RequestResult result;
         try
         {
-            result = await join.Answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
+            result = await join.Answer.Task.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
         }
         catch (OperationCanceledException)
         {
@@ -384,7 +386,7 @@ internal sealed partial class ClientSession : IDisposable
     {
         _watchingLease = true;
         double ms = ((Lease.Deadline.Nanoseconds - BootTime.Now.Nanoseconds) / 1e6) + 1;
-        _lapse.Change((long)Math.Clamp(Math.Ceiling(ms), 1, LongestLookMs), Timeout.Infinite);
+        _lapse.Change(TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling(ms), 1, LongestLookMs)), Timeout.InfiniteTimeSpan);
     }
 
     /// <inheritdoc/>

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Cluster.Client.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Client.Connection;
 
@@ -151,11 +152,12 @@ internal sealed class DaemonLink : IDisposable
     {
         try
         {
-            await foreach (byte[] frame in outgoing.ReadAllAsync().ConfigureAwait(false))
+            while (await outgoing.WaitToReadAsync().PostedTo(Lanes.Library))
             {
-                for (ReadOnlyMemory<byte> rest = frame; rest.Length > 0;)
+                // An asynchronous send would complete on the thread pool. This one waits only while the daemon does not read.
+                while (outgoing.TryRead(out byte[]? frame))
                 {
-                    rest = rest[await socket.SendAsync(rest, SocketFlags.None).ConfigureAwait(false)..];
+                    socket.Send(frame);
                 }
             }
         }

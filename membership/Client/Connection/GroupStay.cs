@@ -3,6 +3,7 @@ using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Client.Connection;
 
@@ -95,7 +96,7 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
                     Generation = generation.Value,
                 },
             },
-            cancellation).ConfigureAwait(false);
+            cancellation).On(Lanes.Callers);
         if (!result.Accepted)
         {
             throw new MembershipException(result.Detail);
@@ -107,7 +108,7 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     {
         RequestResult result = await session.RequestAsync(
             request => new() { Summarize = new() { Request = request, Member = id.Value, Serial = serial, Summary = summary } },
-            cancellation).ConfigureAwait(false);
+            cancellation).On(Lanes.Callers);
         return result.Accepted;
     }
 
@@ -119,7 +120,7 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     {
         _leaving = true;
         RequestResult result = await session.RequestAsync(request => LeaveMessage(request, leaveValue), cancellation)
-            .ConfigureAwait(false);
+            .On(Lanes.Callers);
         if (!result.Accepted)
         {
             throw new MembershipException(result.Detail);
@@ -137,13 +138,13 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
             return;
         }
 
-        using var patience = new CancellationTokenSource(FarewellPatience);
+        using var patience = new CancellationTokenSource(FarewellPatience, Lanes.Callers.Time);
         try
         {
             // The kernel keeps its locks, whatever becomes of this object.
             if (KernelNonce is null)
             {
-                await LeaveAsync(patience.Token).ConfigureAwait(false);
+                await LeaveAsync(patience.Token).On(Lanes.Callers);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or MembershipException or ObjectDisposedException)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Cluster.Threading;
 
 namespace Cluster.Client.Connection;
 
@@ -71,7 +72,7 @@ internal sealed class SnapshotStream
             }
             else
             {
-                await next.WaitAsync(cancellation).ConfigureAwait(false);
+                await next.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
             }
         }
     }

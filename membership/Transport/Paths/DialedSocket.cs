@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Cluster.Threading;
 
 namespace Cluster.Transport;
 
@@ -6,6 +7,7 @@ namespace Cluster.Transport;
 internal sealed class DialedSocket(Dialer path, Socket socket) : IAsyncDisposable
 {
     private readonly long _connectedAtMs = Environment.TickCount64;
+    private LinkStream? _blocking;
 
     public Dialer Path => path;
 
@@ -19,7 +21,7 @@ internal sealed class DialedSocket(Dialer path, Socket socket) : IAsyncDisposabl
 
     /// <exception cref="TimeoutException">No answer came within <see cref="LinkOptions.ConnectTimeout"/>.</exception>
     public static async Task<DialedSocket> ConnectAsync(Dialer path, LinkOptions options, CancellationToken end) =>
-        new(path, await WithinAsync("connecting", options.ConnectTimeout, 0, path.ConnectAsync, end).ConfigureAwait(false));
+        new(path, await WithinAsync("connecting", options.ConnectTimeout, 0, path.ConnectAsync, end).On(Lanes.Library));
 
     /// <summary>Configures the socket and runs the upgrade, unless that is done.</summary>
     public async Task SecureAsync(LinkOptions options, uint remote, CancellationToken end)
@@ -30,13 +32,14 @@ internal sealed class DialedSocket(Dialer path, Socket socket) : IAsyncDisposabl
         }
 
         LinkSocket.Configure(socket, options);
-        Stream plain = Stream = new NetworkStream(socket, ownsSocket: true);
+        _blocking = options.SharesPool && Lanes.Library.IsPoolBehind ? new LinkStream(socket, blocks: true) : null;
+        Stream plain = Stream = _blocking ?? new NetworkStream(socket, ownsSocket: true);
         if (options.Upgrade is { } upgrade)
         {
             var context = new LinkUpgradeContext(IsDialer: true, socket.RemoteEndPoint, remote);
             UpgradedStream upgraded = await GreetAsync(
                 "securing the connection", options, deadline => upgrade(plain, context, deadline).AsTask(), end)
-                .ConfigureAwait(false);
+                .On(Lanes.Library);
             Stream = upgraded.Stream;
             Disproof = upgraded.Disproof?.Invoke(remote);
         }
@@ -44,18 +47,29 @@ internal sealed class DialedSocket(Dialer path, Socket socket) : IAsyncDisposabl
 
     /// <summary>Runs one step in what is left of <see cref="LinkOptions.GreetingTimeout"/>.</summary>
     public Task<T> GreetAsync<T>(string step, LinkOptions options, Func<CancellationToken, Task<T>> run, CancellationToken end) =>
-        WithinAsync(step, options.GreetingTimeout, Environment.TickCount64 - _connectedAtMs, run, end);
+        WithinAsync(
+            step,
+            options.GreetingTimeout,
+            Environment.TickCount64 - _connectedAtMs,
+
+            // The cancellation of a read completes on the pool, which may have filled up since the step began.
+            options.SharesPool ? deadline => run(deadline).Within(Lanes.Library, null, deadline) : run,
+            end);
+
+    /// <summary>The greeting is over.</summary>
+    public void StopBlocking() => _blocking?.Blocks = false;
 
     public ValueTask DisposeAsync() => LinkSocket.CloseAsync(Stream, socket);
 
     private static async Task<T> WithinAsync<T>(
         string step, TimeSpan limit, long spentMs, Func<CancellationToken, Task<T>> run, CancellationToken end)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(end);
-        deadline.CancelAfter(TimeSpan.FromMilliseconds(Math.Max(0, limit.TotalMilliseconds - spentMs)));
+        TimeSpan left = TimeSpan.FromMilliseconds(Math.Max(0, limit.TotalMilliseconds - spentMs));
+        using CancellationTokenSource timeout = new(left, Lanes.Library.Time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(end, timeout.Token);
         try
         {
-            return await run(deadline.Token).ConfigureAwait(false);
+            return await run(deadline.Token).On(Lanes.Library);
         }
         catch (OperationCanceledException) when (!end.IsCancellationRequested)
         {

@@ -12,7 +12,7 @@ internal sealed class LinkPaths(LinkOptions options, uint remote, EndPoint prefe
 
     private readonly Lock _gate = new();
     private readonly ReturnDelay _returnDelay = new();
-    private volatile Dialer[] _paths = [new(preferred, options.Names, options.Restraint)];
+    private volatile Dialer[] _paths = [new(preferred, options.Names, options.Restraint, options.SharesPool)];
 
     /// <summary>Whether there is more than one path now.</summary>
     public bool AreSeveral => Refresh().Length > 1;
@@ -76,5 +76,6 @@ internal sealed class LinkPaths(LinkOptions options, uint remote, EndPoint prefe
     }
 
     private Dialer DialerOf(EndPoint endPoint) =>
-        Array.Find(_paths, path => path.EndPoint.Equals(endPoint)) ?? new Dialer(endPoint, options.Names, options.Restraint);
+        Array.Find(_paths, path => path.EndPoint.Equals(endPoint))
+        ?? new Dialer(endPoint, options.Names, options.Restraint, options.SharesPool);
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
+using Cluster.Threading;
 
 namespace Cluster.Transport;
 
@@ -24,16 +25,16 @@ internal sealed class PathRace(LinkOptions options, uint remote, Dialer[] paths)
         using var over = CancellationTokenSource.CreateLinkedTokenSource(end);
         try
         {
-            return await RaceAsync(over.Token).ConfigureAwait(false);
+            return await RaceAsync(over.Token).On(Lanes.Library);
         }
         finally
         {
-            await over.CancelAsync().ConfigureAwait(false);
+            over.Cancel();
             foreach (Task<DialedSocket?> attempt in _running.OfType<Task<DialedSocket?>>())
             {
-                if (await attempt.ConfigureAwait(false) is { } loser)
+                if (await attempt.On(Lanes.Library) is { } loser)
                 {
-                    await loser.DisposeAsync().ConfigureAwait(false);
+                    await loser.DisposeAsync().On(Lanes.Library);
                 }
             }
         }
@@ -57,14 +58,14 @@ internal sealed class PathRace(LinkOptions options, uint remote, Dialer[] paths)
                 ExceptionDispatchInfo.Throw(_failures[0]!);
             }
 
-            Task tick = Task.Delay(Dialer.Interval, over);
-            await Task.WhenAny([tick, .. _running.OfType<Task>()]).ConfigureAwait(false);
+            Task tick = Task.Delay(Dialer.Interval, Lanes.Library.Time, over);
+            await Task.WhenAny([tick, .. _running.OfType<Task>()]).On(Lanes.Library);
             for (int path = 0; path < started; path++)
             {
                 if (_running[path] is { IsCompleted: true } ended)
                 {
                     _running[path] = null;
-                    if (await ended.ConfigureAwait(false) is { } winner)
+                    if (await ended.On(Lanes.Library) is { } winner)
                     {
                         return winner;
                     }
@@ -86,16 +87,16 @@ internal sealed class PathRace(LinkOptions options, uint remote, Dialer[] paths)
         DialedSocket? dialed = null;
         try
         {
-            dialed = await DialedSocket.ConnectAsync(paths[path], options, over).ConfigureAwait(false);
+            dialed = await DialedSocket.ConnectAsync(paths[path], options, over).On(Lanes.Library);
             Volatile.Write(ref _nextStartMs, Environment.TickCount64 + UpgradeHeadStartMs);
-            await dialed.SecureAsync(options, remote, over).ConfigureAwait(false);
+            await dialed.SecureAsync(options, remote, over).On(Lanes.Library);
             return dialed;
         }
         catch (Exception e)
         {
             // An upgrade may throw anything.
             _failures[path] = e;
-            await LinkSocket.CloseAsync(dialed?.Stream, dialed?.Socket).ConfigureAwait(false);
+            await LinkSocket.CloseAsync(dialed?.Stream, dialed?.Socket).On(Lanes.Library);
             return null;
         }
     }

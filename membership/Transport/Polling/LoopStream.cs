@@ -91,10 +91,14 @@ public sealed class LoopStream : Stream
             (_hasMore, _awaitsRound) = (false, true);
         }
 
-        return _hasMore ? YieldAsync() : _readable.WaitAsync();
-
-        static async ValueTask YieldAsync() => await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return _hasMore ? _readable.YieldAsync() : _readable.WaitAsync();
     }
+
+    /// <summary>
+    /// Whether a read would now begin to wait off the loop's thread. Data could then arrive before all of its callers await it,
+    /// and those would continue on the thread pool.
+    /// </summary>
+    internal bool WouldWaitOffLoop => !Loop.IsInReader && !_hasMore && !_socket.Poll(0, SelectMode.SelectRead);
 
     /// <summary>Null when nothing has arrived; 0 at the end.</summary>
     internal unsafe int? TryReceive(Span<byte> buffer, SocketFlags flags)

@@ -1,9 +1,10 @@
 using System.Threading.Tasks.Sources;
+using Cluster.Threading;
 
 namespace Cluster.Transport.Polling;
 
 /// <summary>An auto-reset event for one waiter that allocates nothing. It starts set.</summary>
-internal sealed class ReadSignal : IValueTaskSource
+internal sealed class ReadSignal : IValueTaskSource, IThreadPoolWorkItem
 {
     private const int Clear = 0;
     private const int IsSet = 1;
@@ -12,19 +13,16 @@ internal sealed class ReadSignal : IValueTaskSource
     private ManualResetValueTaskSourceCore<bool> _wait;
     private int _state = IsSet;
 
-    public ValueTask WaitAsync()
-    {
-        _wait.Reset();
-        if (Interlocked.CompareExchange(ref _state, Awaited, Clear) == Clear)
-        {
-            return new ValueTask(this, _wait.Version);
-        }
+    public ValueTask WaitAsync() => Interlocked.Exchange(ref _state, Clear) == IsSet ? default : Begin();
 
-        Interlocked.Exchange(ref _state, Clear);
-        return default;
+    /// <summary>A wait that ends at once, but on another thread.</summary>
+    public ValueTask YieldAsync()
+    {
+        Interlocked.Exchange(ref _state, IsSet);
+        return Begin();
     }
 
-    /// <param name="runsWaiter">The waiter goes on in this call, instead of on the thread pool.</param>
+    /// <param name="runsWaiter">The waiter goes on in this call, instead of on another thread.</param>
     public void Set(bool runsWaiter)
     {
         int seen;
@@ -34,18 +32,37 @@ internal sealed class ReadSignal : IValueTaskSource
         }
         while (Interlocked.CompareExchange(ref _state, seen == Awaited ? Clear : IsSet, seen) != seen);
 
-        if (seen == Awaited)
+        if (seen == Awaited && runsWaiter)
         {
-            _wait.RunContinuationsAsynchronously = !runsWaiter;
             _wait.SetResult(true);
         }
+        else if (seen == Awaited)
+        {
+            Lanes.Library.Queue(this);
+        }
     }
+
+    void IThreadPoolWorkItem.Execute() => _wait.SetResult(true);
 
     void IValueTaskSource.GetResult(short token) => _wait.GetResult(token);
 
     ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => _wait.GetStatus(token);
 
+    // The result is set only after this. A continuation that found it set would go to the thread pool.
     void IValueTaskSource.OnCompleted(
-        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+    {
         _wait.OnCompleted(continuation, state, token, flags);
+        if (Interlocked.CompareExchange(ref _state, Awaited, Clear) == IsSet)
+        {
+            Interlocked.Exchange(ref _state, Clear);
+            Lanes.Library.Queue(this);
+        }
+    }
+
+    private ValueTask Begin()
+    {
+        _wait.Reset();
+        return new ValueTask(this, _wait.Version);
+    }
 }

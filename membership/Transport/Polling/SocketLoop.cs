@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Sockets;
+using Cluster.Threading;
 
 namespace Cluster.Transport.Polling;
 
@@ -135,7 +136,7 @@ public sealed class SocketLoop : IDisposable
         }
         else
         {
-            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+            Lanes.Callers.Queue(work);
         }
     }
 
@@ -216,7 +217,7 @@ public sealed class SocketLoop : IDisposable
     {
         while (_work.TryDequeue(out IThreadPoolWorkItem? work))
         {
-            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+            Lanes.Callers.Queue(work);
         }
     }
 

@@ -19,7 +19,10 @@ public sealed class NuGetTests(LocalFeed feed, LockServer server) : IClassFixtur
     {
         Dictionary<string, string> files = feed.Packages.ToDictionary(file => Elements(file, "id").Single().Value);
         Assert.Equal(
-            ["Cluster.Client", "Cluster.Client.Hosting", "Cluster.Fencing", "Cluster.Locks", "Cluster.Locks.DistributedLock"],
+            [
+                "Cluster.Client", "Cluster.Client.Hosting", "Cluster.Fencing", "Cluster.Locks", "Cluster.Locks.DistributedLock",
+                "Cluster.Locks.Hosting",
+            ],
             files.Keys.Order(StringComparer.Ordinal));
         foreach ((string id, string file) in files)
         {

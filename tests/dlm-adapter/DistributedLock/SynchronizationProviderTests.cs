@@ -156,7 +156,7 @@ public sealed class SynchronizationProviderTests : IAsyncLifetime
     {
         string path = Path.Combine(_cluster.Folder, "later.sock");
         await using ClusterSynchronizationProvider early = new("s", path);
-        await Assert.ThrowsAsync<LockdConnectException>(() => early.AcquireLockAsync("a").AsTask());
+        await Assert.ThrowsAsync<LockdConnectException>(() => early.AcquireLockAsync("a", s_brief).AsTask());
 
         File.CreateSymbolicLink(path, _cluster[0].Socket);
 

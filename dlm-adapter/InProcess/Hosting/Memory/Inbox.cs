@@ -2,6 +2,7 @@ using Cluster.Locks.Contract;
 using Cluster.Locks.InProcess;
 using Cluster.Locks.Mastering;
 using Cluster.Membership;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Hosting;
 
@@ -67,7 +68,7 @@ internal sealed class Inbox(InMemoryLink link, LinkAddress address) : IThreadPoo
     }
 
     /// <summary>Passes the claim on to the thread pool.</summary>
-    public void LeaveToPool() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    public void LeaveToPool() => Lanes.Library.Queue(this);
 
     /// <summary>Delivers one batch, unless the reader is busy. For the thread that has the claim and holds no gate.</summary>
     public void TryDeliver()

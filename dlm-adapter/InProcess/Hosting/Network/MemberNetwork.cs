@@ -73,6 +73,7 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
             // The cores send again what was not acknowledged: what waits longest is worth most.
             Overflow = QueueOverflow.DropNewest,
             DefersAcks = defersAcks,
+            SharesPool = networks.SharesPool,
             GathersFrames = true,
             LendsFrames = true,
         };

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.Client;
 using Cluster.Consensus;
+using Cluster.Threading;
 using Cluster.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -25,7 +26,11 @@ internal static partial class NodeAddresses
         if (!IsMember(membership.Current))
         {
             // If the snapshots end first, the join reports why.
-            _ = await membership.SnapshotsAsync(cancellation).AnyAsync(IsMember, cancellation).ConfigureAwait(false);
+            IAsyncEnumerator<MembershipSnapshot> views = membership.SnapshotsAsync(cancellation).GetAsyncEnumerator(cancellation);
+            await using var disposal = views.ConfigureAwait(false);
+            while (await views.MoveNextAsync().PostedTo(Lanes.Callers) && !IsMember(views.Current))
+            {
+            }
         }
 
         return membership.Current;

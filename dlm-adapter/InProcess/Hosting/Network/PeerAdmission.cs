@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cluster.Membership;
+using Cluster.Threading;
 using Cluster.Transport;
 
 namespace Cluster.Locks.Hosting;
@@ -61,7 +62,7 @@ internal sealed class PeerAdmission
                 return;
             }
 
-            await change.WaitAsync(left, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await change.Within(Lanes.Library, left, cancellation).EndOn(Lanes.Library);
             cancellation.ThrowIfCancellationRequested();
         }
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Threading;
 
 namespace Cluster.Locks.UserSpace.Client;
 
@@ -42,7 +43,7 @@ public sealed partial class LockdClient : ICacheBackend
         TakeGlimpse request = new() { Request = NextNumber(), Resource = name.Text, TimeoutMs = Milliseconds(limit) };
         ClientMessage message = new() { TakeGlimpse = request };
         ServerMessage? answer =
-            await InquireAsync(request.Request, message, limit + GlimpseGrace, cancellation).ConfigureAwait(false);
+            await InquireAsync(request.Request, message, limit + GlimpseGrace, cancellation).On(Lanes.Callers);
         return answer?.Glimpsed?.ToGlimpse()
             ?? throw new LockTimeoutException($"cannot glimpse '{name}': lockd did not answer within {limit}; is it stopped?");
     }
@@ -52,7 +53,7 @@ public sealed partial class LockdClient : ICacheBackend
         long askedAt = ReportedLease.NowNs;
         RenewCached request = new() { Request = NextNumber(), Lock = ((RemoteLock)held).SessionNumber, Tokens = (uint)tokens };
         ServerMessage? answer =
-            await InquireAsync(request.Request, new() { RenewCached = request }, timeout, cancellation).ConfigureAwait(false);
+            await InquireAsync(request.Request, new() { RenewCached = request }, timeout, cancellation).On(Lanes.Callers);
         if (answer?.CacheRenewed is not { } renewed)
         {
             return FencingToken.None;
@@ -79,7 +80,7 @@ public sealed partial class LockdClient : ICacheBackend
         try
         {
             Send(request);
-            return await answer.Task.WaitAsync(timeout, cancellation).ConfigureAwait(false);
+            return await answer.Task.Within(Lanes.Callers, timeout, cancellation).On(Lanes.Callers);
         }
         catch (TimeoutException)
         {

@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using Cluster.Threading;
 using Cluster.Transport;
 using Cluster.Transport.Polling;
 using Google.Protobuf;
@@ -72,6 +72,15 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _reading.Token);
         try
         {
+            using (_polled?.WakeAt(linked.Token))
+            {
+                for (bool hasInput = _frames.HasInput; _polled is not null && !hasInput; hasInput = _frames.TryFill(_polled))
+                {
+                    linked.Token.ThrowIfCancellationRequested();
+                    await _polled.WhenReadableAsync().ConfigureAwait(false);
+                }
+            }
+
             return Parse(await _frames.ReadAsync(linked.Token).ConfigureAwait(false)
                 ?? throw new EndOfStreamException("the other end closed the connection"));
         }
@@ -135,21 +144,21 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         _sender.Close();
         try
         {
-            await _sender.Done.WaitAsync(FlushTimeout).ConfigureAwait(false);
+            await _sender.Done.Within(Lanes.Library, FlushTimeout).On(Lanes.Library);
         }
         catch (TimeoutException)
         {
             // The other end does not read; it will see the end of the connection.
         }
 
-        await DisposeAsync().ConfigureAwait(false);
+        await DisposeAsync().On(Lanes.Library);
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         Abort("closed by this end");
-        await _sender.Done.ConfigureAwait(false);
+        await _sender.Done.On(Lanes.Library);
         await _frames.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -160,7 +169,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     }
 
     // What the caller does next may block.
-    private static ConfiguredTaskAwaitable LeaveLoop() => Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    private static Lanes.Awaiter LeaveLoop() => Lanes.Library.Yield();
 
     private TReceive Parse(ReadOnlyMemory<byte> body)
     {

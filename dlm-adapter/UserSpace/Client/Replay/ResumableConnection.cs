@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Threading;
 using Microsoft.Extensions.Logging;
 using Connection = Cluster.Locks.UserSpace.Protocol.MessageConnection<
     Cluster.Locks.UserSpace.Protocol.ClientMessage, Cluster.Locks.UserSpace.Protocol.ServerMessage>;
@@ -22,6 +23,7 @@ internal sealed class ResumableConnection
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Slice = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _givenUp = new();
@@ -118,7 +120,7 @@ internal sealed class ResumableConnection
 
         while (true)
         {
-            string reason = await _connection.ReadAllAsync(Read).ConfigureAwait(false);
+            string reason = await _connection.ReadAllAsync(Read).On(Lanes.Library);
             if (_ledger is null || _connection.IsFaulted || _givenUp.IsCancellationRequested)
             {
                 return reason;
@@ -129,8 +131,8 @@ internal sealed class ResumableConnection
                 _outbox ??= [];
             }
 
-            await _connection.DisposeAsync().ConfigureAwait(false);
-            if (await ResumeAsync(_ledger).ConfigureAwait(false) is { } problem)
+            await _connection.DisposeAsync().On(Lanes.Library);
+            if (await ResumeAsync(_ledger).On(Lanes.Library) is { } problem)
             {
                 return $"{reason}; {problem}";
             }
@@ -141,7 +143,15 @@ internal sealed class ResumableConnection
     }
 
     /// <summary>The session is lost or disposed: the connection is not replaced any more.</summary>
-    public void GiveUp() => _givenUp.SignalUsers();
+    public void GiveUp() => _givenUp.SignalUsers(isWatched: Volatile.Read(ref _outbox) is not null);
+
+    /// <summary>After <see cref="ReadAllAsync"/>: has lockd release all other locks. False: it is not confirmed.</summary>
+    public async Task<bool> TryKeepOnlyAsync(IEnumerable<ulong> kept)
+    {
+        Resume session = new() { Member = _welcome.Member, Session = _welcome.Session };
+        ReleaseHolder report = new() { Member = session.Member, Partly = session, Kept = { kept } };
+        return await HolderRelease.TryAskAsync(_socketPath, report).On(Lanes.Library) is { HolderReleased.IsPartlyDone: true };
+    }
 
     /// <summary>After <see cref="GiveUp"/>: sends what is queued, for a bounded time, then closes.</summary>
     public ValueTask CloseAsync() => _connection.CloseAsync();
@@ -175,9 +185,15 @@ internal sealed class ResumableConnection
         window = _options.ReplayWindow is { } own && own < window ? own : window;
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(_givenUp.Token);
         Task<string?> resuming = RetryAsync(ledger, window, deadline.Token);
-        await Task.WhenAny(resuming, RunningTime.DelayAsync(window, TimeProvider.System, deadline.Token)).ConfigureAwait(false);
-        await deadline.CancelAsync().ConfigureAwait(false);
-        return await resuming.ConfigureAwait(false);
+
+        // In slices, so that a pause of this machine uses up a second at most: lockd was paused too (L5).
+        for (TimeSpan left = window; left > TimeSpan.Zero && !resuming.IsCompleted; left -= Slice)
+        {
+            await resuming.Within(Lanes.Library, left < Slice ? left : Slice).EndOn(Lanes.Library);
+        }
+
+        deadline.Cancel();
+        return await resuming.On(Lanes.Library);
     }
 
     private async Task<string?> RetryAsync(ReplayLedger ledger, TimeSpan window, CancellationToken deadline)
@@ -187,7 +203,7 @@ internal sealed class ResumableConnection
         {
             try
             {
-                Refused? refusal = await TryResumeAsync(ledger, deadline).ConfigureAwait(false);
+                Refused? refusal = await TryResumeAsync(ledger, deadline).On(Lanes.Library);
                 if (refusal is null or { IsFinal: true })
                 {
                     return refusal is null ? null : $"lockd refused the replay: {refusal.Reason}";
@@ -200,12 +216,12 @@ internal sealed class ResumableConnection
                 problem = e is OperationCanceledException ? problem : DescribeUnreachable(_socketPath, e);
             }
 
-            if (await StoppingDaemon.IsThereAsync(_welcome.StopSocket).ConfigureAwait(false))
+            if (await StoppingDaemon.IsThereAsync(_welcome.StopSocket).On(Lanes.Library))
             {
                 return "clusterd is stopping";
             }
 
-            await Task.Delay(pause, deadline).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Lanes.Library.Pause(pause, deadline);
         }
 
         return $"the session was not resumed within {window.TotalSeconds:0.#} s: {problem}";
@@ -217,9 +233,9 @@ internal sealed class ResumableConnection
         Connection? next = null;
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_socketPath), deadline).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_socketPath), deadline).On(Lanes.Library);
             next = new Connection(ClientLoop.Open(socket), ServerMessage.Parser, new QueueBudget(MaxQueuedBytes));
-            return await ReplayAsync(ledger, next, deadline).ConfigureAwait(false);
+            return await ReplayAsync(ledger, next, deadline).On(Lanes.Library);
         }
         finally
         {
@@ -229,7 +245,7 @@ internal sealed class ResumableConnection
             }
             else if (next != _connection)
             {
-                await next.DisposeAsync().ConfigureAwait(false);
+                await next.DisposeAsync().On(Lanes.Library);
             }
         }
     }
@@ -239,7 +255,7 @@ internal sealed class ResumableConnection
         Hello hello = _hello.Clone();
         hello.Resume = new Resume { Member = _welcome.Member, Session = _welcome.Session };
         next.TrySend(new ClientMessage { Hello = hello });
-        ServerMessage answer = await next.ReceiveAsync(deadline).ConfigureAwait(false);
+        ServerMessage answer = await next.ReceiveAsync(deadline).On(Lanes.Library);
         if (answer.Welcome is not { } welcome)
         {
             return RefusalOf(answer);
@@ -250,13 +266,13 @@ internal sealed class ResumableConnection
             return new Refused { Reason = "it is an older release, or has another size of value blocks", IsFinal = true };
         }
 
-        await Holders.AddAsync(welcome).ConfigureAwait(false);
+        await Holders.AddAsync(welcome).On(Lanes.Library);
         foreach (ReplayLocks batch in ledger.ToReplay())
         {
             next.TrySend(new ClientMessage { ReplayLocks = batch });
         }
 
-        answer = await next.ReceiveAsync(deadline).ConfigureAwait(false);
+        answer = await next.ReceiveAsync(deadline).On(Lanes.Library);
         if (answer.Replayed is null)
         {
             return RefusalOf(answer);
@@ -272,7 +288,7 @@ internal sealed class ResumableConnection
 
         if (_givenUp.IsCancellationRequested)
         {
-            await next.CloseAsync().ConfigureAwait(false); // Whoever gave up may have closed the former connection instead.
+            await next.CloseAsync().On(Lanes.Library); // Whoever gave up may have closed the former connection instead.
         }
 
         return null;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
+using Cluster.Threading;
 
 namespace Cluster.Locks.UserSpace.Client;
 
@@ -15,8 +16,8 @@ internal static class StoppingDaemon
     {
         byte[] bytes = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, member);
-        await socket.SendAsync(bytes, deadline).ConfigureAwait(false);
-        return await socket.ReceiveAsync(bytes, deadline).ConfigureAwait(false) == 1 && bytes[0] == 1;
+        await socket.SendAsync(bytes, deadline).On(Lanes.Library);
+        return await socket.ReceiveAsync(bytes, deadline).On(Lanes.Library) == 1 && bytes[0] == 1;
     });
 
     private static async Task<bool> TryAsync(string path, Func<Socket, CancellationToken, Task<bool>> talk)
@@ -30,8 +31,8 @@ internal static class StoppingDaemon
         {
             using CancellationTokenSource deadline = new(AnswerTimeout);
             using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token).ConfigureAwait(false);
-            return await talk(socket, deadline.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token).On(Lanes.Library);
+            return await talk(socket, deadline.Token).On(Lanes.Library);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or ArgumentException)
         {

@@ -1,0 +1,154 @@
+using System.Diagnostics;
+using Cluster.Locks.Contract;
+using Cluster.Locks.Contract.Coordination;
+using Cluster.Threading;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.UserSpace.Client;
+
+/// <summary>
+/// Has one session with lockd for new requests, and opens the next when that is lost or asked to leave. lockd serves a session
+/// for as long as it holds any lock, so overlapping locks in one session would prevent a drain for ever. A replaced session is
+/// never disposed under its holders: it closes with its last release.
+/// </summary>
+internal sealed partial class SessionSupply(LockdAddress address, TimeSpan connectTimeout, ILogger logger)
+{
+    private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly Lock _gate = new();
+    private LockdClient? _current;
+    private Task<LockdConnectException?>? _opening;
+    private bool _isClosed;
+
+    /// <summary>Signalled from a drain until the next session is open.</summary>
+    public LeaveSignal Leave { get; } = new();
+
+    /// <summary>That of the latest session; before the first, lockd's default.</summary>
+    public int ValueBlockSize { get; private set; } = 32;
+
+    /// <summary>A session that the caller must unpin; null if none is open.</summary>
+    public LockdClient? TryPin()
+    {
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, typeof(ClusterLocks));
+            if (_current is { } session && (session.LostReason is not null || session.LeaveRequested.IsCancellationRequested))
+            {
+                Retire(session);
+            }
+
+            _current?.Pin();
+            return _current;
+        }
+    }
+
+    /// <summary>Waits for a session, which the caller must unpin.</summary>
+    /// <param name="timeout">The caller's own limit, if it has one.</param>
+    /// <param name="retries">Whether to wait for a lockd that is away.</param>
+    /// <param name="cancellation">Ends this caller's wait. The attempt goes on for others.</param>
+    /// <exception cref="LockdConnectException">There is none in time.</exception>
+    public async Task<LockdClient> PinAsync(TimeSpan? timeout, bool retries, CancellationToken cancellation)
+    {
+        long started = Stopwatch.GetTimestamp();
+        TimeSpan limit = timeout < connectTimeout ? timeout.Value : connectTimeout;
+        LockdConnectException? failure = null;
+        while (true)
+        {
+            Task<LockdConnectException?> opening;
+            lock (_gate)
+            {
+                if (TryPin() is { } session)
+                {
+                    return session;
+                }
+
+                opening = _opening = _opening is { IsCompleted: false } ? _opening : OpenAsync(isRetry: failure is not null);
+            }
+
+            await opening.Within(Lanes.Callers, BoundedWaits.Left(limit, started), cancellation).EndOn(Lanes.Callers);
+            cancellation.ThrowIfCancellationRequested();
+            if (!opening.IsCompleted)
+            {
+                string silence = $"lockd at {address.SocketPath} did not answer in {limit.TotalSeconds:0.#} s; is it stopped?";
+                throw new LockdConnectException(failure?.Message ?? silence, failure) { MayRetry = true };
+            }
+
+            failure = await opening.On(Lanes.Callers);
+            if (failure is not null && !(retries && failure.MayRetry))
+            {
+                throw new LockdConnectException(failure.Message, failure.InnerException) { MayRetry = failure.MayRetry };
+            }
+        }
+    }
+
+    public ValueTask CloseAsync()
+    {
+        LockdClient? last;
+        lock (_gate)
+        {
+            (last, _current, _isClosed) = (_current, null, true);
+        }
+
+        return last?.UnpinAsync() ?? default;
+    }
+
+    private async Task<LockdConnectException?> OpenAsync(bool isRetry)
+    {
+        await (isRetry ? Lanes.Library.Pause(s_retryPause) : Lanes.Library.Yield());
+        LockdClient session;
+        try
+        {
+            LockdClientOptions options = new() { Logger = logger };
+            session = await LockdClient.ConnectAsync(address.SocketPath, address.Space, options).On(Lanes.Library);
+        }
+        catch (LockdConnectException e)
+        {
+            return e;
+        }
+
+        lock (_gate)
+        {
+            (_current, ValueBlockSize) = (session, session.ValueBlockSize);
+            Leave.Set(false);
+            if (_isClosed)
+            {
+                Retire(session);
+                return null;
+            }
+        }
+
+        LogConnected(address.Space, address.SocketPath);
+        session.LeaveRequested.UnsafeRegister(_ => Retire(session), null);
+        session.Lost.UnsafeRegister(_ => OnLost(session), null);
+        return null;
+    }
+
+    private void OnLost(LockdClient session)
+    {
+        if (!session.IsDisposed)
+        {
+            Retire(session);
+            LockTelemetry.SessionLost(address.Space);
+            LogLost(address.Space, session.LostReason);
+        }
+    }
+
+    private void Retire(LockdClient session)
+    {
+        lock (_gate)
+        {
+            if (_current == session)
+            {
+                _current = null;
+                Leave.Set(session.LeaveRequested.IsCancellationRequested);
+                Lanes.Library.Queue(() => _ = session.UnpinAsync().AsTask());
+            }
+        }
+    }
+
+    [LoggerMessage(EventId = 4601, Level = LogLevel.Information, Message = "Connected to lock space {Space} at {Socket}")]
+    private partial void LogConnected(string space, string socket);
+
+    [LoggerMessage(EventId = 4602, Level = LogLevel.Warning, Message = "Lost the session in lock space {Space}: {Reason}")]
+    private partial void LogLost(string space, string? reason);
+}

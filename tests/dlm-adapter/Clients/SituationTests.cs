@@ -1,0 +1,156 @@
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
+
+namespace Cluster.Locks.Clients.Tests;
+
+/// <summary>The manual's table of situations, against each .NET client that it applies to.</summary>
+public sealed class SituationTests
+{
+    private static readonly TimeSpan s_brief = TimeSpan.FromMilliseconds(20);
+
+    public static TheoryData<string> All => [Situation.Plain, Situation.Provider, Situation.InProcess];
+
+    public static TheoryData<string> OfLockd => [Situation.Plain, Situation.Provider];
+
+    [Theory]
+    [MemberData(nameof(All))]
+    public async Task Another_holder_is_a_result_and_a_cancelled_request_leaves_nothing(string client)
+    {
+        await using Situation situation = await Situation.StartAsync(client);
+        HeldLock rival = await situation.RivalTakesAsync("a");
+        Assert.Null(await situation.TryAsync("a", TimeSpan.Zero));
+        Assert.Null(await situation.TryAsync("a", s_brief));
+        using CancellationTokenSource giveUp = new(s_brief);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => situation.TryAsync("a", Eventually.Deadline, giveUp.Token));
+
+        await rival.UnlockAsync();
+        await situation.RivalTakesAsync("a");
+    }
+
+    [Theory]
+    [MemberData(nameof(All))]
+    public async Task An_outage_is_an_exception_and_leaves_nothing(string client)
+    {
+        await using Situation situation = await Situation.StartAsync(client);
+        await situation.Rival.LockAsync("a", LockMode.NL); // Its node is now the master.
+        await situation.FailRivalAsync();
+
+        await Assert.ThrowsAsync<LockSpaceUnavailableException>(() => situation.TryAsync("a", TimeSpan.FromSeconds(1)));
+
+        situation.Cluster.ProveStopped(situation.RivalNode);
+        await using Situation.Handle held = await situation.TakeAsync("a");
+        Assert.NotNull(held);
+    }
+
+    [Theory]
+    [MemberData(nameof(All))]
+    public async Task One_name_is_one_lock(string client)
+    {
+        await using Situation situation = await Situation.StartAsync(client);
+        foreach (string name in (string[])["invoice#7", "é b", new('n', 64)])
+        {
+            await using (await situation.TakeAsync(name))
+            {
+                Assert.True(await situation.IsBusyAsync(name), name);
+            }
+
+            await using HeldLock rival = await situation.RivalTakesAsync(name);
+            Assert.Null(await situation.TryAsync(name, TimeSpan.Zero));
+        }
+    }
+
+    [Fact]
+    public async Task The_provider_also_takes_the_resource_that_its_earlier_releases_take()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Provider);
+        string released = Contract.Coordination.ResourceNames.For("a#b");
+        await using (await situation.TakeAsync("a#b"))
+        {
+            Assert.True(await situation.IsBusyAsync(released));
+        }
+
+        await situation.RivalTakesAsync("a#b");
+        Assert.Null(await situation.TryAsync("a#b", TimeSpan.Zero));
+        Assert.False(await situation.IsBusyAsync(released));
+    }
+
+    [Theory]
+    [MemberData(nameof(OfLockd))]
+    public async Task A_restart_keeps_locks_and_a_first_request_waits_for_it(string client)
+    {
+        await using Situation situation = await Situation.StartAsync(client);
+        await situation.Server.StopAsync(isKilled: true);
+        await Assert.ThrowsAsync<LockdConnectException>(() => situation.TryAsync("a", TimeSpan.Zero));
+        Task<Situation.Handle> first = situation.TakeAsync("a");
+        await situation.Server.StartAsync();
+        await using Situation.Handle held = await first;
+
+        await situation.Server.RestartAsync(isKilled: true);
+
+        await using Situation.Handle next = await situation.TakeAsync("b");
+        Assert.False(held.Lost.IsCancellationRequested);
+        Assert.True(await situation.IsBusyAsync("a"));
+    }
+
+    [Theory]
+    [MemberData(nameof(OfLockd))]
+    public async Task A_drain_takes_no_lock_away_and_admits_no_new_one(string client)
+    {
+        await using Situation situation = await Situation.StartAsync(client);
+        Situation.Handle held = await situation.TakeAsync("a");
+        situation.Node.Drain(true);
+
+        await Eventually.Holds(IsRefusedAsync, "a refusal");
+
+        Assert.False(held.Lost.IsCancellationRequested || situation.Server.Lockd.Drained.IsCompleted);
+        await held.DisposeAsync();
+        await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
+
+        async Task<bool> IsRefusedAsync() => await Record.ExceptionAsync(async () =>
+        {
+            await using Situation.Handle? more = await situation.TryAsync("b", TimeSpan.Zero);
+        }) is LockdConnectException;
+    }
+
+    [Fact]
+    public async Task Each_lock_of_a_session_that_was_lost_with_its_connection_passes_on_with_its_own_release()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Plain);
+        LockdClient session = await situation.Server.ConnectAsync(window: s_brief);
+        HeldLock kept = await session.LockAsync("kept", LockMode.EX);
+        HeldLock released = await session.LockAsync("released", LockMode.EX);
+        await situation.Server.StopAsync(isKilled: true);
+        await Eventually.Holds(() => released.Lost.IsCancellationRequested, "the loss");
+
+        await released.DisposeAsync();
+        await situation.Server.StartAsync();
+
+        await situation.RivalTakesAsync("released");
+        Assert.True(await situation.IsBusyAsync("kept"));
+        await kept.DisposeAsync();
+        await situation.RivalTakesAsync("kept");
+    }
+
+    [Theory]
+    [InlineData(null, null, null, "default")]
+    [InlineData(null, "s", null, "s")]
+    [InlineData(null, "s", "default s", null)]
+    [InlineData(null, "t", "default s", "t")]
+    [InlineData("s", "s", "default s", "s")]
+    public void A_default_lock_space_that_a_wrapper_has_changed_is_refused(
+        string? named, string? inherited, string? change, string? chosen)
+    {
+        Dictionary<string, string?> variables = new()
+        {
+            ["CLUSTER_LOCK_SPACE"] = inherited,
+            ["CLUSTER_LOCK_SPACE_CHANGE"] = change,
+        };
+        string? space = null;
+
+        Exception? refusal =
+            Record.Exception(() => space = LockdAddress.Of(new() { Space = named }, variables.GetValueOrDefault).Space);
+
+        Assert.Equal((chosen, chosen is null), (space, refusal is ArgumentException));
+    }
+}
