@@ -55,11 +55,14 @@ internal sealed class DeadlockJudge(TimeSpan interval, LockLedger ledger, Func<L
     public void Refusing(LockId id, uint operation) => BrokenTwice += _deadlocked.ContainsKey((id, operation)) ? 0 : 1;
 
     /// <summary>A user is told that its request was refused.</summary>
-    public void Refused(BrokenDeadlock broken)
+    /// <param name="broken">The refusal.</param>
+    /// <param name="isGrantedNow">Whether the same input has granted a request, which the ledger does not know yet.</param>
+    public void Refused(BrokenDeadlock broken, Predicate<LockId> isGrantedNow)
     {
         Broken++;
         WaitEdge victim = broken.Cycle[^1];
-        if (victim.Waiter != broken.Id || victim.Operation != broken.Operation || !(WasThere(broken) || IsThere(broken)))
+        if (victim.Waiter != broken.Id || victim.Operation != broken.Operation
+            || !(WasThere(broken) || IsThere(broken, isGrantedNow)))
         {
             throw new Violation($"phantom: {broken.Id} was refused for what was never a deadlock: {string.Join(", ", broken.Cycle)}");
         }
@@ -96,12 +99,14 @@ internal sealed class DeadlockJudge(TimeSpan interval, LockLedger ledger, Func<L
 
     // The input that ends a recovery may queue a request and refuse it, and the world is not looked at in between. By what the
     // users know, each waiter is excluded by a lock that the next waiter's transaction holds.
-    private bool IsThere(BrokenDeadlock broken) => Enumerable.Range(0, broken.Cycle.Count).All(at =>
+    private bool IsThere(BrokenDeadlock broken, Predicate<LockId> isGrantedNow) =>
+        Enumerable.Range(0, broken.Cycle.Count).All(at =>
         ledger.Find(broken.Cycle[at].Waiter) is { IsAsking: true } waiter
-        && ledger.Find(broken.Cycle[at].Blocker!.Value.Id) is { IsHeld: true, IsAsking: false } blocker
+        && ledger.Find(broken.Cycle[at].Blocker!.Value.Id) is { } blocker
+        && (blocker is { IsHeld: true, IsAsking: false } || isGrantedNow(blocker.Id))
         && blocker.Resource == waiter.Resource
         && LockLedger.Meet(waiter.Id, waiter.Terms, blocker.Id, blocker.Terms)
-        && !LockCompatibility.AreCompatible(blocker.Mode, waiter.Asked)
+        && !LockCompatibility.AreCompatible(blocker.IsAsking ? blocker.Asked : blocker.Mode, waiter.Asked)
         && transactionOf(blocker.Id) == transactionOf(broken.Cycle[(at + 1) % broken.Cycle.Count].Waiter));
 
     private (LockId Id, uint Operation) KeyOf(LockId id) => (id, ledger.Find(id)!.Operation);

@@ -189,7 +189,7 @@ internal sealed partial class SimulatedSpace
         foreach (BrokenDeadlock broken in effects.Deadlocks)
         {
             _trace?.Add($"{_now} {member.Id}: refused {broken.Id}, {string.Join(", ", broken.Cycle)}");
-            Judge.Refused(broken);
+            Judge.Refused(broken, id => effects.Completions.Exists(each => each.Id == id && each.Status == LockStatus.Granted));
             _transactionOf[broken.Id].IsEnding = true;
         }
 
