@@ -6,6 +6,23 @@ namespace Cluster.Api.Planning;
 /// <summary>Answers what a cluster survives. Pure.</summary>
 public static class QuorumQuestion
 {
+    /// <summary>The voters whose failure would cost the quorum now. Only for a daemon that has no forecast.</summary>
+    public static string[] LastVoters(ClusterDocument cluster)
+    {
+        QuorumDocument quorum = cluster.Quorum;
+        ILookup<bool, string> counts = cluster.Nodes.Where(node => node.Voting).ToLookup(
+            node => node is { State: NodeState.Up, Suspect: null }
+                && quorum.NotHeard?.Contains(node.Name) != true && !quorum.VotersWithoutLog.Contains(node.Name),
+            node => node.Name);
+        if (!counts[true].Any())
+        {
+            return [];
+        }
+
+        var simulator = new QuorumSimulator(DesignOf(AboutVoters(cluster), cluster));
+        return [.. counts[true].Where(name => simulator.FailAtOnce([.. counts[false], name]).Verdict == QuorumVerdict.NoQuorum)];
+    }
+
     /// <summary>Answers a question.</summary>
     /// <param name="request">The question.</param>
     /// <param name="cluster">The cluster that it is about when it names no nodes; null when there is none to ask.</param>

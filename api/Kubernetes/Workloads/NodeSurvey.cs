@@ -220,7 +220,8 @@ internal sealed partial class NodeSurvey(
         ClusterDocument status = await readStatus(cancellation).ConfigureAwait(false);
         string detail = "it is not fenced, because no fence device is ready for it";
         bool hasDevice = status.Nodes.Any(
-            node => node.Id == worker.Id && node.ReadinessCause is null or AttentionCauses.FenceDegraded);
+            node => node.Id == worker.Id
+                && node.ReadinessCause is null or AttentionCauses.FenceDegraded or AttentionCauses.NoFailover);
         if ((hasDevice || worker.IsSilent) && !fresh.Passed)
         {
             FenceOpen open = new()

@@ -110,9 +110,8 @@ internal sealed class ClusterMetrics
         {
             ClusterDocument view = await _cluster.ReadAsync(limit.Token).ConfigureAwait(false);
             _ledger = await _cluster.ReadOperationsAsync(AttentionMetrics.Query(view), limit.Token).ConfigureAwait(false);
-            var question = new ForecastQuestion { Node = LearnerScope.Of(view) is null ? null : view.AnsweredBy };
-            _forecast = (await _cluster.ForecastAsync(question, limit.Token).ConfigureAwait(false)).Nodes;
             _document = view;
+            _forecast = await ForecastAsync(view, limit.Token).ConfigureAwait(false);
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {
@@ -121,12 +120,31 @@ internal sealed class ClusterMetrics
         }
     }
 
+    /// <summary>The other series must not go missing with it.</summary>
+    private async Task<IReadOnlyList<NodeForecastDocument>> ForecastAsync(ClusterDocument view, CancellationToken limit)
+    {
+        try
+        {
+            var question = new ForecastQuestion { Node = LearnerScope.Of(view) is null ? null : view.AnsweredBy };
+            return (await _cluster.ForecastAsync(question, limit).ConfigureAwait(false)).Nodes;
+        }
+        catch (OperationCanceledException)
+        {
+            return [];
+        }
+    }
+
     private IEnumerable<Measurement<T>> Of<T>(Func<ClusterDocument, IEnumerable<Measurement<T>>> measure)
         where T : struct => _document is { } now ? [.. measure(now)] : [];
 
     // A maintenance is planned work, and must not raise the alert for a broken device.
-    private static FenceReadiness ByProbes(NodeDocument node) =>
-        node.ReadinessCause == AttentionCauses.NoFailover ? FenceReadiness.Ready : node.Readiness;
+    private static FenceReadiness ByProbes(NodeDocument node) => node switch
+    {
+        { ReadinessCause: AttentionCauses.NoFailover } => FenceReadiness.Ready,
+        { ReadinessCause: AttentionCauses.FenceDegraded, FailoverObstacle.Kind: Membership.FailoverObstacle.Maintenance } =>
+            FenceReadiness.Degraded,
+        _ => node.Readiness,
+    };
 
     private static IEnumerable<Measurement<int>> Failovers(NodeForecastDocument node) =>
         from each in new[] { ("hang", node.Hang), ("cut", node.Cut), ("power-loss", node.PowerLoss) }

@@ -12,7 +12,8 @@ public sealed class SleepUnitTests
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can boot a container");
         await using Container machine = await Container.BootAsync(BuiltPackages.Source("."));
         await machine.RunAsync("""
-            mkdir -p /etc/systemd/system/sleep.target.d
+            mkdir -p /etc/systemd/system/sleep.target.d /etc/cluster
+            touch /etc/cluster/clusterd.yaml
             cd /etc/systemd/system
             cp /mnt/packaging/systemd/clusterd-stay-awake.service .
             cp /mnt/packaging/systemd/clusterd.sleep.conf sleep.target.d/

@@ -105,6 +105,7 @@ public sealed class DoctorCheckTests
         ForecastDocument forecast = await cluster.ForecastAsync(new(), CancellationToken.None);
         Examination afterOne = examination with { Reports = [report], Simulation = Simulate("n1,n2,n3"), Forecast = forecast };
         Assert.Equal("warning: only 2 of 3 votes are up: if n1 or n2 fails now, quorum is lost", Told(VotesCheck.Run(afterOne)));
+        Assert.Equal(Told(VotesCheck.Run(afterOne)), Told(VotesCheck.Run(afterOne with { Forecast = null })));
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Doctor.Checks;
 
@@ -29,12 +30,10 @@ internal static class VotesCheck
 
         // The simulation is about the cluster as it should be; some of it may be gone already.
         QuorumDocument quorum = examination.Cluster.Quorum;
-        string[] last =
-        [
-            .. (examination.Forecast?.Nodes ?? [])
-                .Where(node => node.Hang.Obstacle?.Kind == Membership.FailoverObstacle.Votes)
-                .Select(node => node.Node).Except(needed),
-        ];
+        IEnumerable<string> lastVoters = examination.Forecast?.Nodes
+            .Where(node => node.Hang.Obstacle?.Kind == Membership.FailoverObstacle.Votes).Select(node => node.Node)
+            ?? (quorum is { Quorate: true, Stale: false } ? QuorumQuestion.LastVoters(examination.Cluster) : []);
+        string[] last = [.. lastVoters.Except(needed)];
         if (last.Length > 0)
         {
             yield return new Finding(

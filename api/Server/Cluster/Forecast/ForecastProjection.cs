@@ -9,6 +9,9 @@ namespace Cluster.Api.Server.Cluster;
 /// <summary>The one forecast (L10): what the membership would do, joined with where the services would go. Pure.</summary>
 internal static class ForecastProjection
 {
+    // The work grows with the square of the nodes, and must not delay heartbeats.
+    private const int MaxNodesOnLoop = 16;
+
     /// <summary>Runs on the node's loop.</summary>
     /// <returns>What completes the document, off the loop. It throws a problem if the state refuses the planned work.</returns>
     public static Func<ForecastDocument> Copy(
@@ -19,14 +22,16 @@ internal static class ForecastProjection
             return () => new ForecastDocument { AnsweredBy = facts.Self, Stale = true, Nodes = [] };
         }
 
-        if (!question.HasPlan)
+        if (!question.HasPlan && (question.Node is not null || state.Nodes.Count <= MaxNodesOnLoop))
         {
             Func<ServiceList, ForecastDocument> complete = Copy(state, facts, question.Node);
             return () => complete(services.Value);
         }
 
         StateImage image = state.TakeImage();
-        return () => AfterPlan(new PlannedState(image, facts.Settings.Quorum), services.Value, facts, question);
+        return () => new PlannedState(image, facts.Settings.Quorum) is var copy && question.HasPlan
+            ? AfterPlan(copy, services.Value, facts, question)
+            : Copy(copy.State, facts, null)(services.Value);
     }
 
     private static Func<ServiceList, ForecastDocument> Copy(ClusterState state, ForecastFacts facts, string? only)

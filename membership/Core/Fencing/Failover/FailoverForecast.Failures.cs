@@ -160,7 +160,7 @@ public sealed partial class FailoverForecast
     private FailoverObstacle? OfSparingPeer(NodeRecord node)
     {
         NodeRecord? peer = settings.Quorum.TwoNode && state.Nodes.Count == 2 && state.Configuration.HasMajorityInAnyHalf(node.Id)
-            ? state.Nodes.First(each => each != node)
+            ? state.Nodes.FirstOrDefault(each => each != node && each.State == NodeLifeState.Up)
             : PeerOf(node);
         return peer is null || !PairMaintenance.Spares(peer, node, state) ? null : new(
             FailoverObstacle.Maintenance,
