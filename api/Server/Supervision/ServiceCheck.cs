@@ -217,6 +217,12 @@ internal static class ServiceCheck
             .. list.Services.Where(other => other.Name != name)
                 .SelectMany(other => SharedResources.Between(spec, other.Name, other.Definition.Spec, unique))
                 .Select(fault => fault.Problem),
+            .. from other in list.Services
+               where other.Name != name
+               let removed = new ServiceSpec { Resources = ServiceEdits.Unstopped(other) }
+               from fault in SharedResources.Between(spec, other.Name, removed, unique)
+               select $"{spec.Resources![fault.Resource].Name} is a removed resource that service {other.Name} has not stopped "
+                   + $"yet; first apply the change of {other.Name} alone, with --wait, or stop {other.Name}",
         ];
         if (shared.Length > 0)
         {

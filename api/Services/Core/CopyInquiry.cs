@@ -5,8 +5,8 @@ namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>
 /// Keeps a service from starting on old knowledge. An operator may have mounted its disk by hand since the nodes last probed it.
-/// So before its first start the holder asks, in its report, and every other supervisor probes again and answers in its own.
-/// A node that is down or suspect is not waited for, and one that stays silent only briefly.
+/// So before each start the holder asks, in its report, and every other supervisor probes again and answers in its own. Starts
+/// that follow each other share the answers. A node that is down or suspect is not waited for, and a silent one only briefly.
 /// </summary>
 internal sealed class CopyInquiry(SupervisorMutations mutations)
 {
@@ -54,11 +54,13 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
     /// <summary>Collects the answers to this node's question.</summary>
     /// <param name="service">The service.</param>
     /// <param name="here">This node.</param>
-    /// <param name="isStartUnderWay">Whether the start only waits for its conditions, during which the answers stay good.</param>
-    public void Advance(ServiceDocument service, Surroundings here, bool isStartUnderWay)
+    /// <param name="isStartUnderWay">Whether a start or its checks are under way, during which the answers stay good.</param>
+    /// <param name="isActing">Whether an action is under way, behind which a start would have to wait.</param>
+    /// <param name="isWhole">Whether all needed resources run here.</param>
+    public void Advance(ServiceDocument service, Surroundings here, bool isStartUnderWay, bool isActing, bool isWhole)
     {
         _wasDown = service.State != ServiceState.Running
-            && (_wasDown || service.State is ServiceState.Failed or ServiceState.Stopped);
+            && (_wasDown || service.State is ServiceState.Failed or ServiceState.Stopped || ServicePlacement.IsNew(service));
         if (here.WithoutLease is not null || here.Now - _now > s_shortWait)
         {
             Withdraw();
@@ -66,10 +68,17 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
 
         _freshUntil = isStartUnderWay && _now <= _freshUntil ? here.Now + s_fresh : _freshUntil;
         _now = here.Now;
-        if (IsOpen && service.Node == here.Host.Name && ServicePlacement.ReportOf(service, service.Node)?.Condition.Asks == _asks)
+        ulong? asked = ServiceEdits.ReportOfHolder(service)?.Asks;
+        if (service.Node != here.Host.Name && asked is { } number && number != _question.Number)
+        {
+            _question = (number, _now);
+        }
+
+        if (IsOpen && service.Node == here.Host.Name && asked == _asks)
         {
             TimeSpan waited = _now - (_askedAt ??= _now);
-            IsOpen = here.List.Hosts.Any(host => host.Name != here.Host.Name && waited < TimeoutFor(host, service));
+            IsOpen = isActing || here.List.Hosts.Any(
+                host => host.Name != here.Host.Name && waited < TimeoutFor(host, service, hasTime: _wasDown || isWhole));
             _freshUntil = IsOpen ? _freshUntil : _now + s_fresh;
         }
     }
@@ -77,14 +86,9 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
     public void Withdraw() => (IsOpen, _freshUntil) = (false, MonotonicTime.DistantPast);
 
     /// <summary>On a node that does not hold the service: has it probed again for the holder's question.</summary>
-    public void Answer(ServiceDocument service, ResourceChain chain, bool isActing)
+    public void Answer(ResourceChain chain, bool isActing)
     {
         _asks = IsOpen ? _asks : null;
-        if (service.Node is { } holder && ServicePlacement.ReportOf(service, holder)?.Condition.Asks is { } asked
-            && asked != _question.Number)
-        {
-            _question = (asked, _now);
-        }
 
         // An action under way has begun before the question.
         if (_begun != _question.Number && !isActing)
@@ -93,7 +97,7 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
             chain.LookAgain();
         }
 
-        _answered = chain.IsStale ? _answered : _begun;
+        _answered = chain.IsStale || !chain.IsProbed ? _answered : _begun;
     }
 
     /// <summary>Adds the question or the answer to a report.</summary>
@@ -107,8 +111,8 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
             Looking = !keeps && _answered != _question.Number && _now - _question.At > s_slowLook ? _question.Number : null,
         };
 
-    /// <summary>A failover is in a hurry. A stopped or failed service is not, and is more likely to be worked on.</summary>
-    private TimeSpan TimeoutFor(ServiceHostDocument host, ServiceDocument service)
+    /// <summary>A failover or restart is in a hurry. Any other start has time, and more likely follows work by hand.</summary>
+    private TimeSpan TimeoutFor(ServiceHostDocument host, ServiceDocument service, bool hasTime)
     {
         ServiceCondition? report = ServicePlacement.ReportOf(service, host.Name) is { Current: true } own ? own.Condition : null;
         if (Mutants.IsOn(mutations, SupervisorMutations.WaitForSilentNode) && report is not null && report.Looked != _asks)
@@ -119,14 +123,15 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
         bool willAnswer = report is null ? host.Supervisor is not null : report.Looked is not null && report.Looked != _asks;
         if (!willAnswer || !ServicePlacement.IsResponsive(host))
         {
-            return TimeSpan.Zero;
+            // Only its first report shows whether a drained node has a supervisor.
+            return hasTime && report is null && ServicePlacement.IsResponsive(host) ? s_shortWait : TimeSpan.Zero;
         }
 
         long probesMs = service.Definition.Spec.Resources!.Sum(each => ServiceRules.WithTimeouts(each, null).CheckTimeoutMs ?? 0);
-        return (IsLooking: report?.Looking == _asks, _wasDown) switch
+        return (IsLooking: report?.Looking == _asks, hasTime) switch
         {
-            (IsLooking: false, _wasDown: false) => s_shortWait,
-            (IsLooking: true, _wasDown: true) => s_longWait + TimeSpan.FromMilliseconds(probesMs),
+            (IsLooking: false, hasTime: false) => s_shortWait,
+            (IsLooking: true, hasTime: true) => s_longWait + TimeSpan.FromMilliseconds(probesMs),
             _ => s_longWait,
         };
     }

@@ -6,6 +6,7 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>
 /// Carries out on the holder what <see cref="ServiceEdits"/> has recorded. An added or removed resource is started, stopped and
 /// retried alone, and its failures are not the service's. An added one becomes needed once it has run well for a minute.
+/// The added ones keep their order, because a program may be added together with its disk.
 /// </summary>
 internal sealed class EditProgress(SupervisorMutations mutations)
 {
@@ -29,9 +30,11 @@ internal sealed class EditProgress(SupervisorMutations mutations)
     {
         List<(int Index, ResourceLink Link)> due =
             [.. chain.Links.Index().Where(each => each.Item.Role != ResourceRole.Needed && now >= each.Item.DueAt)];
+        IEnumerable<ResourceLink> AddedBefore(int at) => chain.Links.Take(at).Where(each => each.Role == ResourceRole.Added);
         foreach ((int index, ResourceLink link) in Enumerable.Reverse(due))
         {
             if (link.Mark is ResourceMark.Doubtful or ResourceMark.Unverified
+                || (link.Mark != ResourceMark.Stopped && AddedBefore(index).Any(HasJustFailed))
                 || link is { Role: ResourceRole.Removed, Mark: not ResourceMark.Stopped })
             {
                 return (index, link.Mark == ResourceMark.Unverified ? ResourceAction.Probe : ResourceAction.Stop);
@@ -45,7 +48,8 @@ internal sealed class EditProgress(SupervisorMutations mutations)
                 return (index, ResourceAction.Check);
             }
 
-            if (link is { Role: ResourceRole.Added, Mark: ResourceMark.Stopped } && mayStart(link))
+            if (link is { Role: ResourceRole.Added, Mark: ResourceMark.Stopped }
+                && AddedBefore(index).All(earlier => earlier.Mark == ResourceMark.Running) && mayStart(link))
             {
                 return (index, ResourceAction.Start);
             }
@@ -86,6 +90,8 @@ internal sealed class EditProgress(SupervisorMutations mutations)
     /// <summary>Takes the end of a round of checks, which all have passed.</summary>
     public void Checked(ulong revision, MonotonicTime now) => _proven = now - _wellSince >= s_probation ? revision : _proven;
 
+    public void RestartProbation() => _wellSince = null;
+
     public ServiceCondition AddTo(ServiceCondition condition, ResourceChain chain)
     {
         List<ResourceLink> open = [.. chain.Links.Where(IsUnfinished)];
@@ -98,6 +104,8 @@ internal sealed class EditProgress(SupervisorMutations mutations)
             Problem = isIncomplete ? open.FindLast(link => link.Problem is not null)?.Problem : condition.Problem,
         };
     }
+
+    private static bool HasJustFailed(ResourceLink link) => link is { Mark: ResourceMark.Doubtful, HasRun: true };
 
     private static bool IsUnfinished(ResourceLink link) => link
         is { Role: ResourceRole.Added, Mark: not ResourceMark.Running }

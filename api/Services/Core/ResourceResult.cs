@@ -12,6 +12,9 @@ public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "",
     /// <summary>Whether the agent says that the resource runs, but is more likely to fail.</summary>
     public bool IsDegraded { get; init; }
 
+    /// <summary>Whether a unit has passed its check although systemd has restarted it since the last, or is doing so.</summary>
+    public bool IsUnsteady { get; init; }
+
     /// <summary>Whether systemd does not know the unit, which therefore counts as stopped.</summary>
     public bool IsUnknownUnit { get; init; }
 }

@@ -39,6 +39,16 @@ internal enum StopReason
     HeldElsewhere,
 }
 
+/// <summary>How far a supervisor that stops for good has got with its look for a copy of an unmanaged service.</summary>
+internal enum LastLook
+{
+    NotBegun,
+
+    /// <summary>It probes, or the log does not have the copy that it has found yet.</summary>
+    UnderWay,
+    Done,
+}
+
 /// <summary>Where the resources on this node come from, which decides whether their failed stop is worth a fence.</summary>
 internal enum CopyOrigin
 {

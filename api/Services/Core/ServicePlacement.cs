@@ -61,21 +61,24 @@ public static class ServicePlacement
 
     /// <summary>
     /// The nodes that can start it, best first. What counts, in this order: a carrier, being a move's target, having all
-    /// programs, a link that has settled, the preference, and holding few services.
+    /// programs, leaving room for its rivals, a link that has settled, the preference, and having few services.
     /// </summary>
     public static List<string> Candidates(ServiceList list, ServiceDocument service)
     {
         string? target = PendingMove(service);
         SortedDictionary<string, ServiceReportDocument> reports = ByNode(service);
+        SortedSet<string> needed = WaitingServices.NodesNeededByRivals(list, service);
+        SortedDictionary<string, int> loads = WaitingServices.LoadsBefore(list, service);
         return
         [
             .. Objections(list, service).Where(each => each.Text is null).Select(each => each.Host)
                 .OrderBy(host => reports[host.Name].Condition.NoCarrier == true)
                 .ThenBy(host => host.Name != target)
                 .ThenBy(host => reports[host.Name].Condition.Unusable is not null)
+                .ThenBy(host => needed.Contains(host.Name))
                 .ThenBy(host => reports[host.Name].Condition.Settling == true)
                 .ThenBy(host => Preference(service, host.Name))
-                .ThenBy(host => list.Services.Count(other => other.Node == host.Name && other.Name != service.Name))
+                .ThenBy(host => loads[host.Name])
                 .Select(host => host.Name),
         ];
     }
@@ -108,9 +111,7 @@ public static class ServicePlacement
 
     /// <summary>A node whose check the first start of these resources waits for; null if there is none.</summary>
     public static string? Unchecked(ServiceList list, ServiceDocument service) =>
-        service.Reports.Any(report => report.Condition.HeldRound >= service.Definition.Revision)
-            ? null
-            : Unprobed(list, service);
+        IsNew(service) ? Unprobed(list, service) : null;
 
     /// <summary>A node with a supervisor that has not probed this revision; null if there is none.</summary>
     public static string? Unprobed(ServiceList list, ServiceDocument service, Func<ServiceHostDocument, bool>? counts = null)
@@ -133,6 +134,17 @@ public static class ServicePlacement
     public static bool IsAlone(ServiceList list, ServiceDocument service, string holder) =>
         Unchecked(list, service) is null && !IsProbing(list, service) && CopyBeside(service, holder) is null;
 
+    /// <summary>Whether no node has held this revision yet.</summary>
+    internal static bool IsNew(ServiceDocument service) =>
+        service.Reports.All(report => report.Condition.HeldRound < service.Definition.Revision);
+
+    /// <summary>Whether the node leaves a copy alone. It takes the place of a claim while the supervisor restarts.</summary>
+    internal static bool IsSparedOn(ServiceDocument service, string node) =>
+        ReportOf(service, node) is { Current: true, Condition.Spared: true };
+
+    internal static int Preference(ServiceDocument service, string node) =>
+        service.Definition.Spec.Prefer?.TakeWhile(each => each != node).Count() ?? 0;
+
     /// <summary>Of two services that an edit has found on one node, the later by name moves, unless only the other can.</summary>
     private static bool GivesWay(ServiceList list, ServiceDocument service, ServiceDocument rival, string holder) =>
         service.Definition.Unmanaged != true
@@ -153,7 +165,8 @@ public static class ServicePlacement
             _ when !HasChecked(service, report) => NotChecked,
             { Condition.Leaving: true } => "is stopping its services",
             { Condition.Unmet: not null } => Lack(report.Condition),
-            _ when rivals.Find(each => each.Node == host.Name) is { } rival => $"holds {rival.Name}, from which it is kept apart",
+            _ when rivals.Find(each => each.Node == host.Name || IsSparedOn(each, host.Name)) is { } rival =>
+                $"holds {rival.Name}, from which it is kept apart",
             _ => null,
         };
 
@@ -173,7 +186,4 @@ public static class ServicePlacement
 
     private static string? PendingMove(ServiceDocument service) =>
         service.Reports.Any(report => report.Condition.HeldRound >= service.Definition.Round) ? null : service.Definition.MoveTo;
-
-    private static int Preference(ServiceDocument service, string node) =>
-        service.Definition.Spec.Prefer?.TakeWhile(each => each != node).Count() ?? 0;
 }

@@ -26,7 +26,9 @@ internal sealed partial class ServiceRunner
 
         // The node may have claimed two such services at once. The first to start stays.
         bool hasRival = (!holds || IsIdle) && ServicePlacement.Rivals(here.List, service)
-            .Any(rival => rival.Node == here.Host.Name && (!holds || !here.IsIdle(rival.Name)));
+            .Any(rival => rival.Node == here.Host.Name
+                ? !holds || !here.IsIdle(rival.Name)
+                : IsIdle && ServicePlacement.IsSparedOn(rival, here.Host.Name));
         if (Mutants.IsOn(mutations, SupervisorMutations.IgnoreApart))
         {
             hasRival = false;

@@ -143,7 +143,8 @@ internal sealed partial class ServiceRunner
         int index = RunningFrom(chain, _nextCheck);
         _nextCheck = index < 0 ? 0 : _nextCheck;
         bool isDue = _nextCheck > 0 || here.Now >= _actedAt + CheckPause(service);
-        return index >= 0 && isDue && !Conditions.IsClearing && !Inquiry.IsOpen ? (index, ResourceAction.Check) : null;
+        bool isStartImminent = Conditions.IsClearing || (Inquiry.IsOpen && !chain.IsWhole);
+        return index >= 0 && isDue && !isStartImminent ? (index, ResourceAction.Check) : null;
     }
 
     private static int RunningFrom(ResourceChain chain, int first) => Enumerable.Range(0, chain.Count).Skip(first).FirstOrDefault(
@@ -182,15 +183,18 @@ internal sealed partial class ServiceRunner
             return false;
         }
 
-        bool runsHere = _origin == CopyOrigin.Own
-            && chain.Links.Any(link => link is { Mark: ResourceMark.Running, Role: ResourceRole.Needed });
-        if (!runsHere && !Inquiry.IsAnswered(here))
+        bool hasLooked = Inquiry.IsAnswered(here);
+        if (Mutants.IsOn(mutations, SupervisorMutations.RestartOnOldKnowledge))
         {
-            Inquiry.Ask(here);
-            return false;
+            hasLooked |= chain.HasCopy;
         }
 
-        return Conditions.ClearsStart(here.Now, effects);
+        if (!hasLooked && !Conditions.BarsStart)
+        {
+            Inquiry.Ask(here);
+        }
+
+        return hasLooked && Conditions.ClearsStart(here.Now, effects);
     }
 
     private bool IsCutOff(ServiceSpec spec, Surroundings here)

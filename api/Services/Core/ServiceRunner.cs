@@ -36,6 +36,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
     // Whether the supervisor stops for good, but has had to stay in its group for another service.
     private bool _isLingering;
 
+    private LastLook _lastLook;
     private bool _hasPassedChecks;
     private int _nextCheck;
     private MonotonicTime _probedAt = MonotonicTime.DistantPast;
@@ -58,7 +59,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
     public bool IsIdle => _chain is { IsStopped: true } && _action is null or { Order.IsLook: true };
 
     /// <summary>Whether a supervisor that stops for good has nothing more to do for it.</summary>
-    public bool IsDone => _request is null && (IsIdle || (IsSparing && _action is null));
+    public bool IsDone => _request is null && _lastLook != LastLook.UnderWay && (IsIdle || (IsSparing && _action is null));
 
     public void Finished(ResourceResult result) => _result = result;
 
@@ -79,7 +80,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             && here.List.Services.Any(other => other.Node == here.Host.Name && other.Name != service.Name);
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
         _failures.Follow(service.Definition, reported, here.Now);
-        Inquiry.Advance(service, here, isStartUnderWay: Conditions.IsClearing);
+        Inquiry.Advance(service, here, IsStartUnderWay, IsActing, isWhole: _chain is { IsWhole: true });
         Conditions.Advance(service, here, effects);
         _failures.Forgive(service, Conditions.MeetsAll);
         _stopTimer.Advance(here.Now);
@@ -90,6 +91,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         }
 
         TakeResult(service, here, effects);
+        LookBeforeLeaving(service, here);
 
         // Only a probe shows when an operator has ended a copy, or has installed what was missing.
         bool probesAgain = !holds && _action is null && !here.IsLeaving && service.Definition.Unmanaged != true
@@ -97,8 +99,14 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         if (_chain is null || _revision != service.Definition.Revision || (holds && _claim == ClaimState.None)
             || (probesAgain && IsSparing))
         {
+            if (_revision != service.Definition.Revision)
+            {
+                Inquiry.Withdraw();
+            }
+
             if (_action is not null)
             {
+                ReportLooking(service, here, effects);
                 return;
             }
 
@@ -120,7 +128,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         else
         {
             _failures.ConsiderTry(service, isAble: (chain.IsStopped || (IsSparing && chain.IsWhole)) && !here.HasOlderDaemon);
-            Inquiry.Answer(service, chain, isActing: _action is not null);
+            Inquiry.Answer(chain, isActing: _action is not null);
             _origin = IsIdle ? CopyOrigin.Found : _origin;
         }
 
@@ -152,6 +160,10 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         if (chain.IsProbed && (holds || Conditions.IsKnown))
         {
             Report(chain, service, here, reason, claims, effects);
+        }
+        else
+        {
+            ReportLooking(service, here, effects);
         }
     }
 
@@ -190,6 +202,11 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             (_probedAt, link.IsUnusable) = (here.Now, !action.Order.IsForeign && ShowsUnusable(action.Order, result));
         }
 
+        if (result.IsUnsteady && link.Role == ResourceRole.Added)
+        {
+            _edits.RestartProbation();
+        }
+
         Schedule(chain, action.Index, action.Order, wasRunning, action.IsEdit, service, here.Now);
         _failures.Obstacle = hasFailed || action.Order.Action == ResourceAction.Probe ? null : _failures.Obstacle;
         _asksForFence = hasFailed && setback == StopSetback.Failed;
@@ -212,6 +229,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
                 return;
             }
 
+            Inquiry.Withdraw();
             if (hasTimeLeft || setback == StopSetback.Unconfirmed || (isStopping && result.Leftover is not null))
             {
                 _failures.Obstacle = problem;
@@ -312,6 +330,12 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         if (!isKnown)
         {
             Send(condition, keeps, fences, service, here, effects);
+        }
+
+        // Only news of a copy is worth holding up the exit for.
+        if (_lastLook == LastLook.UnderWay && !chain.IsStale && (isKnown || condition.Spared != true))
+        {
+            _lastLook = LastLook.Done;
         }
     }
 

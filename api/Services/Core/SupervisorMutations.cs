@@ -42,4 +42,7 @@ public enum SupervisorMutations : long
     StopUnmanagedOnExit = 1L << 48,
     ForgetSparedCopy = 1L << 49,
     IgnoreApart = 1L << 50,
+    RestartOnOldKnowledge = 1L << 51,
+    ProbeSilently = 1L << 52,
+    LeaveWithoutLook = 1L << 53,
 }

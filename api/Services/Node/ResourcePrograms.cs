@@ -49,6 +49,9 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
 
             // Promoted: it surely runs, but in a role that no check expects.
             ({ Agent: not null }, 8 or 191) when order.Action == ResourceAction.Probe => ResourceOutcome.Success,
+
+            // systemd has not loaded the unit, as after it was uninstalled. The check that follows decides.
+            ({ Unit: not null }, 5) when order.Action == ResourceAction.Stop => ResourceOutcome.Success,
             ({ Unit: not null }, 5) => ResourceOutcome.Unusable,
             ({ Agent: not null }, >= 2 and <= 6) => ResourceOutcome.Unusable,
             ({ Agent: not null }, 7) when isCheck => ResourceOutcome.NotRunning,

@@ -128,7 +128,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             ResourceResult? result = await CallOnceAsync(order, command, secrets, record).ConfigureAwait(false);
             if (result is not null || order.Action == ResourceAction.Check)
             {
-                return result ?? new ResourceResult(ResourceOutcome.Success);
+                return result ?? new ResourceResult(ResourceOutcome.Success) { IsUnsteady = true };
             }
 
             await Task.Delay(s_moment).ConfigureAwait(false);
@@ -205,6 +205,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise)
         {
             IsDegraded = isDegraded,
+            IsUnsteady = _restarting.HasJustRestarted(order),
             IsUnknownUnit = order.Resource.Unit is not null && lines.Contains("LoadState=not-found"),
         };
     }

@@ -43,5 +43,9 @@ internal sealed class RestartingUnits
         return row > MaxInARow ? $"systemd has restarted it {row} times in a row; see 'journalctl -u {name}'" : null;
     }
 
+    /// <summary>Whether the last reading has shown a restart.</summary>
+    public bool HasJustRestarted(ResourceOrder order) =>
+        _last.GetValueOrDefault((order.Service, order.Resource.Unit ?? "")) is { InARow: > 0 } last && last.GrewAt == last.ReadAt;
+
     private sealed record Reading(long Count, MonotonicTime ReadAt, MonotonicTime GrewAt, long InARow);
 }

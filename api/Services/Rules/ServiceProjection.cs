@@ -206,6 +206,8 @@ public static class ServiceProjection
                     : null),
             { Phase: ServicePhase.Stopping } => (ServiceState.Stopping, stuck),
             { Unmet: { } names } => (ServiceState.Starting, stuck ?? $"{holder} does not meet the condition {names}"),
+            { Phase: ServicePhase.Starting, Restarts: > 0, Problem: { } failure } =>
+                (ServiceState.Starting, stuck ?? copy ?? $"{holder} is starting it again: {failure}"),
             _ => (
                 ServiceState.Starting,
                 stuck ?? copy ?? (silent is null ? null : $"{silent} {ServicePlacement.NotChecked}")),

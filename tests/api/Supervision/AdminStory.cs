@@ -15,6 +15,7 @@ internal sealed class AdminStory(int seed, SupervisorMutations mutations)
     {
         _world.Define(new ServiceSpec { Restarts = Next(2), CheckEveryMs = 1000, Conditions = [new() { Unit = "mount" }] });
         _world.Require(_world.Until(() => _world.IsRunning), "stalls: it never started");
+        _world.Machines[Next(3)].SlowProbeMs = Next(2) * 2500;
         for (long end = _world.Now + WorkMs; _world.Now < end && _world.Violations.Count == 0;)
         {
             Work(_world.Machines[Next(3)], lasts: 1000 + Next(30_000));
@@ -36,7 +37,7 @@ internal sealed class AdminStory(int seed, SupervisorMutations mutations)
 
     private void Work(ServiceMachine machine, int lasts)
     {
-        switch (Next(12))
+        switch (Next(16))
         {
             case 0 or 1 or 2 when machine != _world.Holder && _world.IsUp(machine):
                 _world.StartByHand(machine);
@@ -67,8 +68,16 @@ internal sealed class AdminStory(int seed, SupervisorMutations mutations)
             case 9 when _world.IsRunning && Array.TrueForAll(_world.Machines, _world.IsUp):
                 _world.Holder!.PowerOff();
                 break;
-            case 10 when Array.TrueForAll(_world.Machines, _world.IsUp):
-                WorkUnmanaged(machine);
+            case 10 or 11 when Array.TrueForAll(_world.Machines, _world.IsUp):
+                WorkUnmanaged(machine, lasts);
+                break;
+            case 12 or 13 when machine != _world.Holder && _world.IsUp(machine) && machine.Extras.Count == 0:
+                PrepareExporter(machine, lasts);
+                break;
+            case 14 when machine != _world.Holder && _world.IsUp(machine) && !machine.RunsAny:
+                _world.StartDaemonByHand(machine);
+                _world.After(lasts, () => machine.Runs[1] &= machine.ByHandSince is null);
+                _world.After(Next(lasts), () => _world.Holder?.Runs[1] = false);
                 break;
             default:
                 _world.Start(machine.Name);
@@ -76,13 +85,35 @@ internal sealed class AdminStory(int seed, SupervisorMutations mutations)
         }
     }
 
-    private void WorkUnmanaged(ServiceMachine machine)
+    /// <summary>As one formats and fills a new disk on a spare node, before it is added or while its start fails.</summary>
+    private void PrepareExporter(ServiceMachine machine, int lasts)
+    {
+        if (Next(2) == 0)
+        {
+            Toggle(isOn => _world.Drain(machine, isOn), lasts);
+        }
+
+        _world.StartExporterByHand(machine);
+        _world.After(lasts, () => machine.Extras.RemoveWhere(_ => machine.ExporterByHandSince is not null));
+        _world.Run(Next(lasts));
+        _world.ExporterFails = false;
+        _world.Edit(Next(3));
+    }
+
+    private void WorkUnmanaged(ServiceMachine machine, int lasts)
     {
         _world.Unmanage(true);
         _world.Until(() => _world.Web.Unmanaged == true);
         _world.Run(1000);
         int actions = _world.Actions.Count;
         _world.Holder?.Runs[1] = Next(2) == 0;
+        if (machine != _world.Holder && Next(2) == 0)
+        {
+            _world.Holder?.Runs[0] = Next(2) == 0;
+            _world.StartByHand(machine, isWhole: true);
+            _world.After(lasts, () => Array.Clear(machine.Runs, 0, machine.ByHandSince is null ? 0 : 2));
+        }
+
         _world.RestartDaemons(machine, Next(10_000));
         _world.Run(Next(10_000));
         _world.Require(_world.Actions.Count == actions, "touched: while it is unmanaged");

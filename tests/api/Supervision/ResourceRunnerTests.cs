@@ -220,6 +220,31 @@ public sealed class ResourceRunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task The_stop_of_a_unit_that_is_uninstalled_succeeds()
+    {
+        _root.Script("systemctl", "#!/bin/sh\n[ $1 = show ] || exit 5\necho ActiveState=inactive\n");
+
+        Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_unit, ResourceAction.Stop)).Outcome);
+        Assert.Equal(ResourceOutcome.Unusable, (await RunAsync(s_unit, ResourceAction.Start)).Outcome);
+    }
+
+    [Fact]
+    public async Task A_check_shows_that_systemd_has_restarted_the_unit_or_is_doing_so()
+    {
+        _root.Script("systemctl", $"#!/bin/sh\ncat {_root["state"]}\n");
+        var runner = new ResourceRunner(Local, _root.Path, _log);
+        List<bool> unsteady = [];
+
+        foreach ((string state, int restarts) in new[] { ("active", 4), ("active", 5), ("active", 5), ("activating", 5) })
+        {
+            await File.WriteAllLinesAsync(_root["state"], [$"ActiveState={state}", $"NRestarts={restarts}"]);
+            unsteady.Add((await runner.RunAsync(new ResourceOrder("web", s_unit, ResourceAction.Check, 1000))).IsUnsteady);
+        }
+
+        Assert.Equal([false, true, false, true], unsteady);
+    }
+
+    [Fact]
     public async Task A_stop_gets_no_check_level()
     {
         Agent("echo $1 $OCF_CHECK_LEVEL $OCF_RESKEY_OCF_CHECK_LEVEL >>calls");

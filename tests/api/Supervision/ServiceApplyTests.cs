@@ -59,6 +59,28 @@ public sealed class ServiceApplyTests : IDisposable
     }
 
     [Fact]
+    public async Task A_resource_goes_to_another_service_only_once_its_former_service_has_stopped_it()
+    {
+        const string Address = "{ agent: IPaddr2, parameters: { ip: 192.0.2.10 } }";
+        _cluster.RunWebService();
+        await WriteAndApplyAsync($"web: {{ resources: [{Address}, {{ unit: db }}] }}");
+        _cluster.ReportWebService("n1", ServicePhase.Running);
+        string[] split = [$"web: {{ resources: [{Address}] }}", "www: { resources: [{ unit: db }] }"];
+
+        Assert.Contains("web has not stopped yet", (await WriteAndApplyAsync(split)).Error, StringComparison.Ordinal);
+        Assert.Equal(0, (await WriteAndApplyAsync(split[0])).Code);
+        Assert.Equal(1, (await WriteAndApplyAsync(split)).Code);
+        _cluster.ReportWebService("n1", ServicePhase.Running);
+        Assert.Equal(0, (await WriteAndApplyAsync(split)).Code);
+
+        async Task<(int Code, string Error)> WriteAndApplyAsync(params string[] services)
+        {
+            await File.WriteAllLinesAsync(_folder["all.yaml"], ["services:", .. services.Select(each => $"  {each}")]);
+            return await RunAsync(_folder["all.yaml"]);
+        }
+    }
+
+    [Fact]
     public async Task A_file_with_more_services_than_a_cluster_can_have_is_refused_as_it_is_read() =>
         Assert.Contains("has 101 services", (await ApplyAsync(0, 101)).Error, StringComparison.Ordinal);
 

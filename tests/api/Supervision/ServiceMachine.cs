@@ -27,6 +27,12 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>Since when an administrator has had a copy here; null once it ends or the cluster starts on it.</summary>
     public long? ByHandSince { get => RunsAny ? field : null; set; }
 
+    /// <summary>Since when an administrator has run the exporter here.</summary>
+    public long? ExporterByHandSince { get => Extras.Contains("exporter") ? field : null; set; }
+
+    /// <summary>When its supervisor was last told to stop for good.</summary>
+    public long LeftAt { get; set; } = -1;
+
     /// <summary>Since when its daemon has been a member.</summary>
     public long JoinedAt { get; set; }
 
@@ -50,6 +56,9 @@ internal sealed class ServiceMachine(uint id)
     public long BusyUntil { get; set; }
 
     public int SlowMs { get; set; }
+
+    /// <summary>How much longer a probe of the daemon takes.</summary>
+    public int SlowProbeMs { get; set; }
 
     /// <summary>Every action fails.</summary>
     public bool IsBroken { get; set; }

@@ -45,6 +45,9 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.StopUnmanagedOnExit] = "touched",
         [SupervisorMutations.ForgetSparedCopy] = "runs twice",
         [SupervisorMutations.IgnoreApart] = "not apart",
+        [SupervisorMutations.RestartOnOldKnowledge] = "stale start",
+        [SupervisorMutations.ProbeSilently] = "stale start",
+        [SupervisorMutations.LeaveWithoutLook] = "stale start",
     };
 
     public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];

@@ -9,13 +9,16 @@ namespace Cluster.Api.Planning.Tests;
 internal sealed partial class ServiceWorld
 {
     /// <summary>No look can see what is done by hand between itself and the start.</summary>
-    private const int BlindMs = 4000;
+    private int BlindMs => 4000 + (2 * Machines.Max(machine => machine.SlowProbeMs));
 
     /// <summary>The resource <c>exporter</c> does not start.</summary>
     public bool ExporterFails { get; set; }
 
     /// <summary>The resource <c>exporter</c> does not stop.</summary>
     public bool ExporterStays { get; set; }
+
+    /// <summary>systemd restarts the resource <c>exporter</c> between any two checks.</summary>
+    public bool ExporterCrashes { get; set; }
 
     public ServiceDocument Www => View.Services[1];
 
@@ -24,6 +27,20 @@ internal sealed partial class ServiceWorld
     {
         machine.ByHandSince ??= Now;
         (machine.Runs[0], machine.Runs[1]) = (true, machine.Runs[1] || isWhole);
+    }
+
+    /// <summary>Starts only the daemon by hand.</summary>
+    public void StartDaemonByHand(ServiceMachine machine)
+    {
+        machine.ByHandSince = Now;
+        machine.Runs[1] = true;
+    }
+
+    /// <summary>Starts the exporter by hand, whether the service has it or not.</summary>
+    public void StartExporterByHand(ServiceMachine machine)
+    {
+        machine.ExporterByHandSince ??= Now;
+        machine.Extras.Add("exporter");
     }
 
     /// <summary>Gives the service the resource <c>exporter</c> at this place, or with null takes it out.</summary>
@@ -42,10 +59,10 @@ internal sealed partial class ServiceWorld
     }
 
     /// <summary>Defines a second service, whose resource has its name.</summary>
-    public void DefineWww(ServiceSpec policies)
+    public void DefineWww(ServiceSpec policies, string name = "www")
     {
-        ServiceSpec spec = ServiceRules.Normalized(policies with { Resources = [new() { Unit = "www" }] });
-        Assert.True(Apply(ServiceCommands.Define(View, "www", spec, "ada", isForced: false)!).Accepted);
+        ServiceSpec spec = ServiceRules.Normalized(policies with { Resources = [new() { Unit = name }] });
+        Assert.True(Apply(ServiceCommands.Define(View, name, spec, "ada", isForced: false)!).Accepted);
     }
 
     /// <summary>Stops the supervisor and then the daemon of a machine that runs on, and starts them after a while.</summary>
@@ -53,6 +70,8 @@ internal sealed partial class ServiceWorld
     {
         Supervisor core = machine.Core!;
         core.Leave(machineRunsOn: true);
+        machine.LeftAt = Now;
+        Run(TickMs);
         Require(Until(() => core.IsEmpty), "stalls: a supervisor does not exit");
         machine.Core = null;
         Run(2 * TickMs);
@@ -84,11 +103,19 @@ internal sealed partial class ServiceWorld
             Web.Definition.Spec.Conditions is null || Now - machine.MetConditionAt <= 5 * TickMs,
             $"unverified start: {machine.Name} lacks the condition");
         Require(!machine.StartLies || order.Resource.Name != "db", $"unverified start: of db on {machine.Name}");
+        int resource = Array.IndexOf(s_names, order.Resource.Name);
         Require(
-            machine.RunsAny || !Machines.Any(other => other is { ByHandSince: { } since, HasOlderSupervisor: false }
-                && IsUp(other) && Now - Math.Max(since, other.JoinedAt) > BlindMs),
-            $"stale start: on {machine.Name}, beside a copy that was made by hand");
+            !Machines.Any(other => other != machine && CouldBeKnown(other, CopyOn(other))),
+            $"stale start: of {order.Resource.Name} on {machine.Name}, beside a copy that was made by hand");
+
+        long? CopyOn(ServiceMachine other) => resource < 0 ? other.ExporterByHandSince
+            : other.Runs[resource] || !machine.RunsAny ? other.ByHandSince
+            : null;
     }
+
+    /// <summary>Whether a supervisor has had the chance to find a copy that was made at this time.</summary>
+    private bool CouldBeKnown(ServiceMachine machine, long? madeAt) => madeAt is { } since && !machine.HasOlderSupervisor
+        && (since <= machine.LeftAt || (IsUp(machine) && Now - Math.Max(since, machine.JoinedAt) > BlindMs));
 
     private ResourceOutcome ActOnExtra(ServiceMachine machine, ResourceOrder order)
     {
@@ -106,7 +133,10 @@ internal sealed partial class ServiceWorld
         }
 
         _ = isStart ? machine.Extras.Add(name) : machine.Extras.Remove(name);
-        Require(Machines.Count(each => each.Extras.Contains(name)) <= 1, $"runs twice: {name}");
+        machine.ExporterByHandSince = name == "exporter" ? null : machine.ExporterByHandSince;
+        Require(
+            Machines.Count(each => each.Extras.Contains(name) && (name != "exporter" || each.ExporterByHandSince is null)) <= 1,
+            $"runs twice: {name}");
         return ResourceOutcome.Success;
     }
 }

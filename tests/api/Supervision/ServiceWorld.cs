@@ -258,7 +258,8 @@ internal sealed partial class ServiceWorld
         long? timeout = machine.TimeoutOf(order);
         CheckOrder(machine, order);
         Orders.Add(order);
-        machine.BusyUntil = Math.Max(Now, machine.BusyUntil) + (timeout ?? machine.SlowMs) + Dice.Next(1, 400);
+        int slowMs = machine.SlowMs + (order is { Action: ResourceAction.Probe, Resource.Name: "db" } ? machine.SlowProbeMs : 0);
+        machine.BusyUntil = Math.Max(Now, machine.BusyUntil) + (timeout ?? slowMs) + Dice.Next(1, 400);
         After(machine.BusyUntil - Now, () =>
         {
             if (machine.Boot != boot)
@@ -269,7 +270,7 @@ internal sealed partial class ServiceWorld
             int resource = Array.IndexOf(s_names, order.Resource.Name);
             if (resource < 0)
             {
-                core.Finished(order.Service, new ResourceResult(ActOnExtra(machine, order)));
+                core.Finished(order.Service, new ResourceResult(ActOnExtra(machine, order)) { IsUnsteady = ExporterCrashes });
                 return;
             }
 

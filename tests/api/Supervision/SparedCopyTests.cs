@@ -20,6 +20,7 @@ public sealed class SparedCopyTests
         N1.Core!.Leave(machineRunsOn: true);
         Assert.True(_world.Until(() => N1.Core.IsEmpty && _world.Web.Node is null));
         N1.Core = null;
+        Assert.True(_world.Until(() => N1.Member is null));
     }
 
     private ServiceMachine N1 => _world.Machines[0];

@@ -27,9 +27,8 @@ internal static class ServiceAdvice
             service.Name,
             $"service {service.Name} has failed, and is stopped",
             service.Detail,
-            $"before you mount or start any part of it by hand, run: clusterctl service unmanage {service.Name}; otherwise fix "
-                + $"the cause, then {(service.Definition.Spec.Retry == false ? "" : "wait a minute for the next try, or ")}run: "
-                + $"clusterctl service start {service.Name}"),
+            $"{Repair(service)}, then {(service.Definition.Spec.Retry == false ? "" : "wait a minute for the next try, or ")}"
+                + $"run: clusterctl service start {service.Name}"),
         _ when service.Unmanaged == true => Advice.Warning(
             AttentionCauses.ServiceUnmanaged,
             service.Name,
@@ -44,7 +43,7 @@ internal static class ServiceAdvice
             service.Detail,
             ServiceEdits.IsRemovalStuck(service)
                 ? "if the stop keeps failing, end the removed resource by hand, and apply the file again with --force"
-                : "fix the cause, or take the added resource out of the file and apply it again"),
+                : $"{Repair(service)}, or take the added resource out of the file and apply it again"),
         ServiceState.Running when service.Detail is not null => Advice.Serious(
             AttentionCauses.ServiceUnmet,
             service.Name,
@@ -62,9 +61,15 @@ internal static class ServiceAdvice
             service.Name,
             $"service {service.Name} is waiting",
             service.Detail,
-            "if that lasts, read 'journalctl -u cluster-services' on the nodes that are named"),
+            ServiceEdits.ReportOfHolder(service) is { Phase: ServicePhase.Starting, Restarts: > 0 }
+                ? Repair(service)
+                : "if that lasts, read 'journalctl -u cluster-services' on the nodes that are named"),
         _ => null,
     };
+
+    private static string Repair(ServiceDocument service) =>
+        $"before you mount or start any part of it by hand, run: clusterctl service unmanage {service.Name}; "
+        + "otherwise fix the cause";
 
     private static AttentionDocument? Failures(ServiceDocument service)
     {
