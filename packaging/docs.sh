@@ -33,6 +33,8 @@ project acme-fencing acme Library Cluster.Fencing 'ExcludeAssets="runtime"'
 project locks locks Library Cluster.Locks
 project store store Exe Cluster.Client
 project turns turns Exe Cluster.Locks
+project web web Exe Cluster.Locks.Hosting
+sed -i 's/Microsoft.NET.Sdk"/Microsoft.NET.Sdk.Web"/' "$out/samples/web/web.csproj"
 
 # The contributors' pages are no part of the manual. The decisions stay, because the guarantees and the chart's values cite them.
 rm -r "$out/internals"
