@@ -53,9 +53,12 @@ internal sealed class CrashLoopWatch(MemberPenalties penalties)
         }
 
         // What crashes the controllers of several nodes would not end with one machine (L8). That time counts against none.
-        foreach (MemberId member in looping > 1 ? [.. group.MemberMap.Keys] : Array.Empty<MemberId>())
+        if (looping > 1)
         {
-            _next[member].ForgetTime();
+            foreach (GroupMemberRecord member in group.MemberMap.Values)
+            {
+                _next[member.Member.Id].ForgetTime();
+            }
         }
 
         if (looping == 1 && !standsStill && _next[last!.Member.Id] is var loop

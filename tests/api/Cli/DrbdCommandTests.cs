@@ -1,6 +1,5 @@
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Membership;
-using Cluster.Tests.Support;
 
 namespace Cluster.Api.Cli.Tests;
 

@@ -43,7 +43,7 @@ public sealed class SwitchingTests : RedfishTest
 
         var result = await Device().OffIfAsync(() => Task.FromResult(isInTurn && Service.SessionsOpened == 1));
 
-        Assert.Equal((isInTurn, isInTurn ? 1 : 0), (result.Succeeded, Service.Orders.Count()));
+        Assert.Equal((isInTurn, isInTurn ? 1 : 0), (result.Succeeded, Service.Orders.Count));
         Assert.Equal(!isInTurn, result.Detail.Contains("it got no order", StringComparison.Ordinal));
     }
 

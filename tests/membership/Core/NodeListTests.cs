@@ -26,8 +26,8 @@ public sealed class NodeListTests
         Assert.Empty(driver.Node(3).Labels);
         Assert.True(driver.Remove(3).Accepted);
 
-        void Label(string key, string value) =>
-            driver.Configure(new() { Node = 3, SetLabels = true, Labels = { new Label { Key = key, Value = value } } });
+        void Label(string key, string value) => driver.Configure(
+            new NodeConfigure { Node = 3, SetLabels = true, Labels = { new Label { Key = key, Value = value } } });
     }
 
     [Fact]
