@@ -85,16 +85,36 @@ public sealed class DepartureTests
         Assert.Equal((worked, UnrecoveredDepartures.MaxKept), (Named[0], Named.Length));
     }
 
-    [Fact]
-    public void Many_forgotten_lock_spaces_do_not_push_a_departure_out()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Another_program_is_refused_until_a_failure_is_recovered(bool isForgotten)
+    {
+        ulong failed = Join(1, "store").Id;
+        _driver.LeaveGroup(failed, Evidence.ProcessExited);
+        Assert.True(!isForgotten || Forget("locks").Accepted);
+        Assert.Contains("run a member of kind 'store' first", Join(2, "cache").Detail, StringComparison.Ordinal);
+
+        ulong next = Join(2, "store").Id;
+        Assert.Equal([failed], Named);
+        _driver.Ack(_driver.LastStart.Generation, next);
+        _driver.LeaveGroup(next);
+        _driver.State.Restore(_driver.State.Save(), _driver.State.AppliedIndex);
+        Assert.True(Join(2, "cache").Accepted);
+    }
+
+    [Theory]
+    [InlineData("lockd")]
+    [InlineData("store")]
+    public void Many_groups_that_were_left_and_forgotten_do_not_push_a_failure_out(string kind)
     {
         ulong last = JoinReady(1);
-        _driver.LeaveGroup(last);
+        _driver.LeaveGroup(last, Evidence.ProcessExited);
         Forget("locks");
         for (int number = 0; number <= ForgottenGroups.MaxTombstones; number++)
         {
             string name = $"g{number}";
-            ulong member = Join(1, "lockd", join => join.Group = name).Id;
+            ulong member = Join(1, kind, join => join.Group = name).Id;
             _driver.Apply(new Command { GroupLeave = new GroupLeave { Group = name, Member = member } });
             Forget(name);
         }
@@ -112,6 +132,8 @@ public sealed class DepartureTests
         Assert.Empty(_driver.TakeEvents());
 
         _driver.LeaveGroup(server);
+        Assert.False(JoinStranger(2).Accepted);
+        Assert.True(Forget("locks").Accepted);
         Assert.False(JoinStranger(2).Accepted);
         Assert.True(Join(1, "lockd").Accepted);
         Assert.True(Join(3).Accepted);

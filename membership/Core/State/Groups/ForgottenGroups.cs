@@ -32,10 +32,11 @@ internal sealed class ForgottenGroups
 
         _floor = Math.Max(_floor, _tombstones.Values.Select(each => each.Generation).Order().ElementAt(MaxTombstones / 2));
 
-        // The floor stands in for a generation, but not for departures.
-        bool sparesDepartures = _tombstones.Values.Sum(each => each.Unrecovered.Count) <= MaxTombstones / 4;
+        // The floor stands in for a generation, but not for failures.
+        static int Failures(SavedGroup each) => each.Unrecovered.Count(member => member.Departure != DepartureCause.Left);
+        bool sparesFailures = _tombstones.Values.Sum(Failures) <= MaxTombstones / 4;
         foreach (SavedGroup covered in _tombstones.Values
-            .Where(each => each.Generation <= _floor && !(sparesDepartures && each.Unrecovered.Count > 0)).ToArray())
+            .Where(each => each.Generation <= _floor && !(sparesFailures && Failures(each) > 0)).ToArray())
         {
             _tombstones.Remove(covered.Name);
         }

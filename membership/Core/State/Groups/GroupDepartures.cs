@@ -29,6 +29,7 @@ internal sealed class GroupDepartures(
         }
 
         bool isInBurst = generations.IsInBurst(group);
+        UnrecoveredDepartures.NoteLeave(group, record, leave, context.FeatureLevel);
         GroupGenerations.Depart(group, record, clean: leave.Holders.Count == 0);
         group.DepartedMap[id] = group.DepartedMap[id] with { Holders = [.. leave.Holders] };
         string how = leave.Evidence == Evidence.ProcessExited ? "ended" : "left";

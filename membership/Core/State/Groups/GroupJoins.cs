@@ -75,14 +75,18 @@ internal sealed class GroupJoins(
             ? (join.Kind, join.RequiresKind)
             : ("", false);
         GroupRecord? former = groups.Forgotten.Find(join.Group);
-        if (former is not null && GroupKinds.RefusalOf(former, kind, requiresKind) is { } taken)
+        bool isStranger = join.IsStranger && context.FeatureLevel >= FeatureLevels.Rules;
+        string? RefusalBy(GroupRecord known) => GroupKinds.RefusalOf(known, kind, requiresKind)
+            ?? GroupKinds.RefusalOfStranger(known, kind, isStranger)
+            ?? UnrecoveredDepartures.RefusalOf(known, kind, context.FeatureLevel);
+
+        if (former is not null && RefusalBy(former) is { } taken)
         {
             return context.Refused(OutcomeCode.Conflict, taken);
         }
 
-        bool isStranger = join.IsStranger && context.FeatureLevel >= FeatureLevels.Rules;
         GroupRecord group = groups.Find(join.Group) ?? groups.Add(join.Group, join.RequiredEvidence, kind);
-        if ((GroupKinds.RefusalOf(group, kind, requiresKind) ?? GroupKinds.RefusalOfStranger(group, kind, isStranger)) is { } mix)
+        if (RefusalBy(group) is { } mix)
         {
             return context.Refused(OutcomeCode.Conflict, mix);
         }

@@ -1,3 +1,5 @@
+using Cluster.Membership.Protocol;
+
 namespace Cluster.Membership;
 
 /// <summary>
@@ -22,8 +24,27 @@ internal static class UnrecoveredDepartures
 
         GroupMember[] all = [.. group.Unrecovered.UnionBy(stopped, member => member.Id).OrderBy(member => member.Id.Value)];
         group.Unrecovered = [.. all.Take(MaxKept)];
-        return all;
+
+        // Only the kernel's members and services are told why one has departed.
+        return group.IsService ? all : [.. all.Select(member => member with { Departure = DepartureCause.Unspecified })];
     }
+
+    /// <summary>Marks a member that leaves by itself. It has finished its work, so its departure may be dropped.</summary>
+    public static void NoteLeave(GroupRecord group, GroupMemberRecord record, GroupLeave leave, uint featureLevel)
+    {
+        if (featureLevel >= FeatureLevels.Rules && AreKeptBy(group) && !group.IsService && leave.Evidence == Evidence.None)
+        {
+            record.Member = record.Member with { Departure = DepartureCause.Left };
+        }
+    }
+
+    /// <summary>Null unless a member of this kind would wipe out failures that another program has yet to recover.</summary>
+    public static string? RefusalOf(GroupRecord group, string kind, uint featureLevel) =>
+        featureLevel >= FeatureLevels.Rules
+        && group.Unrecovered.Except(Inherited(group, kind)).Any(member => member.Departure != DepartureCause.Left)
+            ? $"a failed member of group {group.Name} is not recovered; run a member of kind '{group.Kind}' first, "
+                + "or choose another name"
+            : null;
 
     /// <summary>What a member of this kind inherits from the former users of a name: nothing of another program.</summary>
     public static IReadOnlyList<GroupMember> Inherited(GroupRecord? former, string kind) =>
