@@ -28,8 +28,9 @@ public abstract record GroupChange
     /// </summary>
     /// <param name="Generation">The new generation.</param>
     /// <param name="Members">All members, ordered by slot.</param>
-    /// <param name="Departed">Those of the generation before that are not members any more. In a kernel-held
-    /// group: all that have departed since the last generation that was ready, so that an adopted member misses none.</param>
+    /// <param name="Departed">All that have departed since the last generation that was ready, so a departure repeats until
+    /// one is. Below feature level 14 (unless the group is kernel-held), in groups of the cluster's own kinds, and where members
+    /// take interim generations, each is named once.</param>
     public sealed record Started(
         Generation Generation,
         IReadOnlyList<GroupMember> Members,

@@ -258,7 +258,7 @@ public sealed partial class NodeRuntime
         MonotonicTime quorateAt = start;
         using var over = new CancellationTokenSource();
         Task? releases = null;
-        var blockers = new StopBlockers(_holders, _ender, _members.IsStaying);
+        var blockers = new StopBlockers(_holders, _ender, _members.ProcessOf);
         (MonotonicTime tickAt, string logged) = (start, "");
         _holders.DropGuards();
         _hangs.Begin();
@@ -311,7 +311,7 @@ public sealed partial class NodeRuntime
                 UnprovenMember.AllOf(node.State, node.Incarnation),
                 node.Settings.Groups.KillAfter),
             cancellation).ConfigureAwait(false);
-        if (canLeave)
+        if (canLeave && blockers.IsSignalNear(killAfter))
         {
             _members.AskToLeave();
         }

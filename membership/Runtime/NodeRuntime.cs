@@ -88,7 +88,8 @@ public sealed partial class NodeRuntime : IAsyncDisposable
                 _log, Inbox.PostPersisted, LogSynced, e => Fail("the log on disk", e));
             _snapshots = new SnapshotThread(_log.Snapshots, SnapshotSaved, SnapshotNotSaved, e => Fail("the snapshots on disk", e), _logger);
             _ender = new ProcessEnder(_logger, new(options.MemberSocketPath));
-            _hangs = new HangWatch(this, _ender, (member, end) => _members!.AnswersOrIsAwayAsync(member, end));
+            _hangs = new HangWatch(
+                this, _ender, (member, end) => _members!.AnswersOrIsAwayAsync(member, end), id => _members!.ProcessOf(id));
             _watches = new OwnedTasks(_logger);
             var holderFiles = new HolderFiles(options.DataDirectory, NodeFactory.BootIdOf(options));
             _holders = new HolderRegistry(holderFiles, FenceSelfAsync, _logger)

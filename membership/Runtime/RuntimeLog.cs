@@ -180,7 +180,7 @@ internal static partial class RuntimeLog
     [LoggerMessage(1043, LogLevel.Warning, "Process {Process} closed its connection but is still running; keeping {Members} until it exits or reconnects")]
     public static partial void MemberDetached(ILogger logger, int process, string members);
 
-    [LoggerMessage(1048, LogLevel.Information, "Process {Former} has ended, and process {Heir} has its connection: {Members}")]
+    [LoggerMessage(1048, LogLevel.Information, "Process {Former} has left its connection to process {Heir}: {Members}")]
     public static partial void MemberInherited(ILogger logger, int former, int heir, string members);
 
     [LoggerMessage(1044, LogLevel.Warning, "Refused a client: {Reason}")]

@@ -41,7 +41,8 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         {
             if (_sessions.TryGetValue(number, out var known))
             {
-                if (known.Session.Process != process)
+                bool isOther = known.Session.Process != process;
+                if (isOther && !MemberHeirs.Of(host.Holders, known.Session).Contains(process))
                 {
                     return (
                         null,
@@ -53,6 +54,11 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
                 (bool attached, MemberConnection? before) = known.Session.Attach(connection);
                 if (attached)
                 {
+                    if (isOther)
+                    {
+                        Install(known.Session, process);
+                    }
+
                     return (known.Session, before, "");
                 }
             }
@@ -127,12 +133,13 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
-    /// <summary>The same, and it has not asked to leave either.</summary>
-    public bool IsStaying(MemberId member)
+    /// <summary>The process of such a member, if it has not asked to leave either. The replicated state may lag.</summary>
+    public ProcessIdentity? ProcessOf(MemberId member)
     {
         lock (_gate)
         {
-            return _sessions.Values.Any(known => known.Session.FindStaying(member) is not null);
+            return _sessions.Values.Select(known => known.Session)
+                .FirstOrDefault(session => session.FindStaying(member) is not null)?.Process;
         }
     }
 
@@ -336,7 +343,7 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
-    /// <summary>A session's process has ended. While its connection is open, another process has inherited it.</summary>
+    /// <summary>A session's process has ended. It lives on while its connection is open, or a recorded heir lives.</summary>
     private async Task<bool> LivesOnAsync(MemberSession session, ChangeNotifier detached)
     {
         for (TimeSpan pause = s_detachedPause; ; pause = s_attachedPause)
@@ -349,19 +356,37 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
                 _stop.Token.ThrowIfCancellationRequested();
             }
 
+            ProcessIdentity[] found = session.IsAttached && session.Process.HasEnded() ? MemberHeirs.Find(session) : [];
+            ProcessIdentity[] heirs = [.. found.Where(heir => MemberHeirs.TryRecord(host.Holders, session, heir))];
+            lock (_gate)
+            {
+                // An heir may have connected meanwhile.
+                if (!session.Process.HasEnded())
+                {
+                    return true;
+                }
+
+                if (heirs.Concat(MemberHeirs.Of(host.Holders, session)).ToArray() is [var next, ..])
+                {
+                    Install(session, next);
+                    return true;
+                }
+            }
+
             if (!session.IsAttached)
             {
                 return false;
             }
-
-            int former = session.Process.Id;
-            if (MemberHeirs.Find(session) is { } heir && MemberHeirs.TryInstall(host, session, heir))
-            {
-                RuntimeLog.MemberInherited(logger, former, heir.Id, Words(session.Stays()));
-                _departures.Own(MemberHeirs.PublishAsync(host, session, _stop.Token));
-                return true;
-            }
         }
+    }
+
+    /// <summary>Makes an heir the process of a session.</summary>
+    private void Install(MemberSession session, ProcessIdentity heir)
+    {
+        RuntimeLog.MemberInherited(logger, session.Process.Id, heir.Id, Words(session.Stays()));
+        session.Process = heir;
+        host.Memberships.NoteProcess(session);
+        _departures.Own(MemberHeirs.PublishAsync(host, session, _stop.Token));
     }
 
     private void Forget(MemberSession session)

@@ -63,7 +63,8 @@ internal sealed class MemberShares(Func<uint, int> staysOf)
     public void TakeReport(string finding) => _findings.TakeReport(finding);
 
     // A process chooses its name, so the reserve guards against leaks and is bounded.
-    private static bool IsOwn(Func<string>? program) => program?.Invoke() is "lockd" or "clusterctl" or "cluster-dlmd";
+    /// <summary>Whether a program has the name of one of the cluster's own.</summary>
+    public static bool IsOwn(Func<string>? program) => program?.Invoke() is "lockd" or "clusterctl" or "cluster-dlmd";
 
     // Requests count only against their own user, because nothing refuses them.
     private bool IsReached(uint user, (int Own, int All) connections)

@@ -81,8 +81,8 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     public Task<string> AskJoinerAsync(MemberSession joiner, ulong request, string question, CancellationToken cancellation) =>
         _inspections.AskJoinerAsync(joiner, request, question, cancellation);
 
-    /// <summary>Whether a member has neither asked to leave nor been seen to end.</summary>
-    public bool IsStaying(MemberId member) => _sessions.IsStaying(member);
+    /// <inheritdoc cref="MemberSessions.ProcessOf"/>
+    public ProcessIdentity? ProcessOf(MemberId member) => _sessions.ProcessOf(member);
 
     /// <inheritdoc cref="MemberSessions.AskToLeave"/>
     public void AskToLeave() => _sessions.AskToLeave();

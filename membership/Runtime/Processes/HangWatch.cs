@@ -11,8 +11,11 @@ namespace Cluster.Runtime.Processes;
 /// Ends the processes of hung members. It counts its own rounds and reads no clock, so a pause of the machine counts as one
 /// second (L5). Nor does time without a lease count: no successor could join, and a lock server's clients would lose their locks.
 /// </summary>
-internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender, Func<MemberId, CancellationToken, Task<bool>> answers)
-    : IDisposable
+internal sealed class HangWatch(
+    NodeRuntime runtime,
+    ProcessEnder ender,
+    Func<MemberId, CancellationToken, Task<bool>> answers,
+    Func<MemberId, ProcessIdentity?> processOf) : IDisposable
 {
     /// <summary>Until then the node's loop is not woken to ask about a member.</summary>
     private const int QuietRounds = 3;
@@ -119,13 +122,14 @@ internal sealed class HangWatch(NodeRuntime runtime, ProcessEnder ender, Func<Me
             return;
         }
 
+        ProcessIdentity process = processOf(member) ?? hung.Process;
         lapse.Seconds++;
         bool hasFullPool = hung.IsApplication && lapse.Pool.IsFull(
-            ProcessFacts.WakeUpsOf(hung.Process, FullPoolCheck.ReaderThread), end => answers(member, end));
-        lapse.IdleSeconds += hasFullPool || ProcessFacts.IsBusy(hung.Process) ? 0 : 1;
+            ProcessFacts.WakeUpsOf(process, FullPoolCheck.ReaderThread), end => answers(member, end));
+        lapse.IdleSeconds += hasFullPool || ProcessFacts.IsBusy(process) ? 0 : 1;
         if (hung.IsDue(lapse.Seconds, lapse.IdleSeconds) && _members.TryGetValue(member, out Lapse? latest) && latest == lapse)
         {
-            End(member, hung.Process, hung.IsAskedFirst);
+            End(member, process, hung.IsAskedFirst);
         }
 
         HungMember? Find(ClusterNode node, MonotonicTime now)

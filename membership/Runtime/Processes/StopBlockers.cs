@@ -1,6 +1,7 @@
 using Cluster.Client;
 using Cluster.Client.Processes;
 using Cluster.Membership;
+using Cluster.Runtime.MemberSocket;
 using Cluster.Runtime.Restarts;
 
 namespace Cluster.Runtime.Processes;
@@ -8,21 +9,32 @@ namespace Cluster.Runtime.Processes;
 /// <summary>The processes that keep a stopping node from leaving. They are waited for or ended (L8).</summary>
 /// <param name="holders">The holders of the node's members.</param>
 /// <param name="ender">Ends a process.</param>
-/// <param name="isServing">Whether a member has neither left nor exited. Its holders' time runs only afterwards.</param>
-internal sealed class StopBlockers(HolderRegistry holders, ProcessEnder ender, Func<MemberId, bool> isServing)
+/// <param name="processOf">The process of a member that has neither left nor exited. Its holders' time runs afterwards.</param>
+internal sealed class StopBlockers(HolderRegistry holders, ProcessEnder ender, Func<MemberId, ProcessIdentity?> processOf)
 {
+    private const int NoticeSeconds = 5;
+
     private readonly Dictionary<(MemberId, ProcessIdentity), int> _seconds = [];
+    private int _ticks;
+
+    /// <summary>Whether to end memberships now. A client then drops its lease, so it first gets most of its time.</summary>
+    public bool IsSignalNear(TimeSpan killAfter) => killAfter > TimeSpan.Zero && _ticks + NoticeSeconds >= killAfter.TotalSeconds;
 
     /// <summary>The stop has waited for another second.</summary>
     /// <returns>Whether the exit of a process, or the end of its clients' leases, is worth waiting for.</returns>
     public bool Tick(IEnumerable<UnprovenMember> members, TimeSpan killAfter)
     {
+        _ticks++;
         bool isWaiting = false;
         foreach (UnprovenMember member in members)
         {
-            if (isServing(member.Member))
+            if (processOf(member.Member) is { } serving)
             {
-                isWaiting |= Press(member.Member, member.Process, killAfter);
+                foreach (ProcessIdentity each in MemberHeirs.Of(holders, member.Member).Union([serving]))
+                {
+                    isWaiting |= Press(member.Member, each, killAfter);
+                }
+
                 continue;
             }
 

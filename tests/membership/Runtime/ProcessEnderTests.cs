@@ -107,8 +107,27 @@ public sealed class ProcessEnderTests : IDisposable
         _process.Kill();
         await Eventually.Ends(_process.WaitForExitAsync(), "the exit");
 
-        StopBlockers blockers = new(holders, _ender, _ => false);
+        StopBlockers blockers = new(holders, _ender, _ => null);
         Assert.Equal(waits, blockers.Tick([new UnprovenMember("g", s_member, default, "")], TimeSpan.Zero));
+    }
+
+    [Theory]
+    [InlineData(15, 9, false)]
+    [InlineData(15, 10, true)]
+    [InlineData(1, 0, true)]
+    [InlineData(0, 20, false)]
+    public async Task A_stop_ends_memberships_only_shortly_before_its_signal(int killAfter, int seconds, bool ends)
+    {
+        using TemporaryFolder folder = new();
+        await using HolderRegistry holders = new(
+            new(folder.Path, "boot"), (_, _, _) => Task.FromResult(false), NullLogger.Instance);
+        StopBlockers blockers = new(holders, _ender, _ => null);
+        for (int second = 0; second < seconds; second++)
+        {
+            blockers.Tick([], TimeSpan.FromSeconds(killAfter));
+        }
+
+        Assert.Equal(ends, blockers.IsSignalNear(TimeSpan.FromSeconds(killAfter)));
     }
 
     [Theory]
@@ -142,7 +161,7 @@ public sealed class ProcessEnderTests : IDisposable
         await using HolderRegistry holders = new(
             new(folder.Path, "boot"), (_, _, _) => Task.FromResult(false), NullLogger.Instance);
         Assert.Null(holders.Add(new Holder(s_member, Identity, user, user, new HolderPolicy(action, TimeSpan.FromHours(1)))));
-        StopBlockers blockers = new(holders, _ender, _ => false);
+        StopBlockers blockers = new(holders, _ender, _ => null);
 
         for (int second = 0; second <= 2; second++)
         {
