@@ -78,7 +78,10 @@ public sealed class CtdbTests
 
         using Process drained = await StartAsync($"exec {helper}", '0');
         await RunningCluster.CtlAsync(node, "drain", node.Name);
-        Assert.Equal("", await Eventually.Ends(drained.StandardOutput.ReadToEndAsync(), "the helper to end at a drain"));
+        Assert.Equal("", await Eventually.Ends(drained.StandardOutput.ReadToEndAsync(), "the helper to report the drain"));
+        Assert.False(drained.WaitForExit(TimeSpan.FromSeconds(2)), "The helper must keep the lock until CTDB has reacted.");
+        await ProcessRunner.RunAsync("kill", [$"{drained.Id}"], Eventually.Deadline);
+        await Eventually.Ends(drained.WaitForExitAsync(), "the helper to end once CTDB has reacted");
         (await StartAsync($"exec {helper} --mode none", '3')).Dispose();
     }
 
