@@ -40,6 +40,9 @@ public sealed record LockRequestOptions
     /// <summary>See <see cref="RangeTerms.Tests"/>.</summary>
     internal LockMode? Tests { get; init; }
 
+    /// <summary>A lock that the same call has taken. A drain that waits for that lock does not refuse this request.</summary>
+    internal HeldLock? Beside { get; init; }
+
     /// <summary>How long to wait for the grant; null: without end. Must be positive.</summary>
     public TimeSpan? Timeout { get; init; }
 

@@ -41,16 +41,20 @@ public sealed class ClusterSynchronizationProvider :
         }
     }
 
+    /// <summary>Uses a lock space of this node's lockd, which it finds as the constructor without arguments does.</summary>
+    public ClusterSynchronizationProvider(string space)
+        : this(space, FindSocket())
+    {
+    }
+
     /// <summary>Uses this node's lockd through a <see cref="ClusterLocks"/> of its own.</summary>
     /// <param name="space">The lock space.</param>
-    /// <param name="socketPath">The client socket of lockd. For the default, see the constructor without arguments.</param>
+    /// <param name="socketPath">The client socket of lockd. The environment does not change it.</param>
     public ClusterSynchronizationProvider(string space = "default", string socketPath = "/run/lockd/lockd.sock")
     {
         ArgumentException.ThrowIfNullOrEmpty(space);
         ArgumentException.ThrowIfNullOrEmpty(socketPath);
-        bool asksEnvironment = socketPath == LockdAddress.DefaultSocket && !Directory.Exists(Path.GetDirectoryName(socketPath));
-        ClusterLocksOptions options = new() { Space = space, SocketPath = asksEnvironment ? null : socketPath };
-        _sessions = new SessionSource(new ClusterLocks(options), isOwned: true);
+        _sessions = new SessionSource(new ClusterLocks(new() { Space = space, SocketPath = socketPath }), isOwned: true);
     }
 
     /// <summary>Uses a lock space of either manager. It remains the caller's, who disposes it after all handles.</summary>
@@ -59,6 +63,8 @@ public sealed class ClusterSynchronizationProvider :
         ArgumentNullException.ThrowIfNull(space);
         _sessions = new SessionSource(space, isOwned: false);
     }
+
+    internal ILockSpace Space => _sessions.Space;
 
     /// <inheritdoc/>
     public IDistributedLock CreateLock(string name) => new FencedLock(_sessions, name);
@@ -83,4 +89,10 @@ public sealed class ClusterSynchronizationProvider :
 
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => _sessions.CloseAsync().GetAwaiter().GetResult();
+
+    private static string FindSocket() =>
+        !Directory.Exists(Path.GetDirectoryName(LockdAddress.DefaultSocket))
+        && Environment.GetEnvironmentVariable(LockdAddress.SocketVariable) is { Length: > 0 } path
+            ? path
+            : LockdAddress.DefaultSocket;
 }

@@ -92,7 +92,15 @@ internal sealed class FencedLock(SessionSource sessions, string name) : IDistrib
             foreach (string resource in _resources)
             {
                 TimeSpan left = taken.Count == 0 ? timeout : Waits.Left(timeout, started);
-                if (await space.TryLockAsync(resource, mode, left, s_options, cancellation).On(Lanes.Callers) is not { } held)
+
+                // A reader has had its turn at the first resource. Behind a writer at the second, it would wait for an upgrader
+                // that waits for it.
+                LockRequestOptions options = taken.Count == 0 ? s_options : s_options with
+                {
+                    Beside = taken[0],
+                    Flags = s_options.Flags | (mode == LockMode.CR ? LockFlags.NoOrder : 0),
+                };
+                if (await space.TryLockAsync(resource, mode, left, options, cancellation).On(Lanes.Callers) is not { } held)
                 {
                     return null;
                 }

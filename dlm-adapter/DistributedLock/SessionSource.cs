@@ -11,6 +11,8 @@ internal sealed class SessionSource(ILockSpace space, bool isOwned)
     private int _users = 1;
     private bool _isClosed;
 
+    public ILockSpace Space => space;
+
     /// <summary>Null if <paramref name="take"/> gets no lock.</summary>
     public async ValueTask<FencedHandle?> TryAcquireAsync(
         Func<ILockSpace, ValueTask<HeldLock[]?>> take, CancellationToken cancellation)

@@ -85,6 +85,17 @@ public static class BoundedWaits
                     throw Outage(e);
                 }
             }
+            catch (Exception e) when (e is not (LockException or OperationCanceledException) && !(left < s_short))
+            {
+                // A try does not wait for a lockd that is away. The wait does, or meets the same fault.
+                left -= Stopwatch.GetElapsedTime(started);
+                if (left <= TimeSpan.Zero)
+                {
+                    throw;
+                }
+
+                return await WaitThenTryAsync(tryNow, wait, timeout, left).On(Lanes.Callers);
+            }
 
             left -= Stopwatch.GetElapsedTime(started);
             if (left <= TimeSpan.Zero)
@@ -93,6 +104,12 @@ public static class BoundedWaits
             }
         }
 
+        return await WaitThenTryAsync(tryNow, wait, timeout, left).On(Lanes.Callers);
+    }
+
+    private static async ValueTask<bool> WaitThenTryAsync(
+        Func<TimeSpan, ValueTask<bool>> tryNow, Func<TimeSpan?, ValueTask> wait, TimeSpan timeout, TimeSpan? left)
+    {
         try
         {
             await wait(left).On(Lanes.Callers);

@@ -92,12 +92,13 @@ public sealed class CountingSemaphore
     private async ValueTask<HeldLock> QueueAsync(TimeSpan? timeout, CancellationToken cancellation)
     {
         long started = Stopwatch.GetTimestamp();
-        HeldLock turn = await LockAsync(_queue, timeout, cancellation).On(Lanes.Callers);
+        HeldLock turn = await LockAsync(_queue, timeout, turn: null, cancellation).On(Lanes.Callers);
         await using (turn.ConfigureAwait(false))
         {
             using CancellationTokenSource others = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             TimeSpan? left = BoundedWaits.Left(timeout, started);
-            Task<HeldLock>[] asked = [.. Enumerable.Range(0, Count).Select(at => LockAsync(Permit(at), left, others.Token))];
+            Task<HeldLock>[] asked =
+                [.. Enumerable.Range(0, Count).Select(at => LockAsync(Permit(at), left, turn, others.Token))];
             Task<HeldLock> first = await Task.WhenAny(asked).On(Lanes.Callers);
             others.Cancel();
             await ((Task)Task.WhenAll(asked)).EndOn(Lanes.Callers);
@@ -110,9 +111,9 @@ public sealed class CountingSemaphore
         }
     }
 
-    private async Task<HeldLock> LockAsync(string resource, TimeSpan? timeout, CancellationToken cancellation) =>
-        await _space.LockAsync(resource, LockMode.EX, Standalone.Options() with { Timeout = timeout }, cancellation)
-            .On(Lanes.Callers);
+    private async Task<HeldLock> LockAsync(string resource, TimeSpan? timeout, HeldLock? turn, CancellationToken cancellation) =>
+        await _space.LockAsync(
+            resource, LockMode.EX, Standalone.Options() with { Timeout = timeout, Beside = turn }, cancellation).On(Lanes.Callers);
 
     private string Permit(int index) => ResourceNames.For(_name, $"slot-{index}");
 }

@@ -16,7 +16,7 @@ internal sealed class LeaderRecord(ILockSpace space, string name)
     private const int TokenAt = 6;
     private const int ValueAt = 14;
 
-    /// <summary>Publishes it for as long as the locks are held, which are added to <paramref name="held"/>.</summary>
+    /// <summary>Publishes it for as long as the locks are held, which join the office in <paramref name="held"/>.</summary>
     public async ValueTask WriteAsync(FencingToken token, byte[] value, Stack<HeldLock> held, CancellationToken cancellation)
     {
         byte[] record = new byte[ValueAt + value.Length];
@@ -26,7 +26,7 @@ internal sealed class LeaderRecord(ILockSpace space, string name)
         BinaryPrimitives.WriteUInt32LittleEndian(record.AsSpan(ChecksumAt), Checksum(record));
         foreach ((int index, byte[] part) in record.Chunk(space.ValueBlockSize).Index())
         {
-            LockRequestOptions options = Standalone.Options(LockFlags.ValBlk);
+            LockRequestOptions options = Standalone.Options(LockFlags.ValBlk) with { Beside = held.Peek() };
             HeldLock block = await space.LockAsync(Block(index), LockMode.PW, options, cancellation).On(Lanes.Callers);
             held.Push(block);
             block.SetValueBlock([.. part, .. new byte[space.ValueBlockSize - part.Length]]);

@@ -55,7 +55,10 @@ public sealed partial class LockdClient
 
     internal bool IsDisposed => Volatile.Read(ref _disposed) != 0;
 
-    /// <summary>Keeps the session open for a further user. The caller has a pin already.</summary>
+    /// <summary>The locks that it holds or waits for at this moment.</summary>
+    internal HeldLock[] ListLocks() => [.. _locks.Values];
+
+    /// <summary>Keeps the session open for a further user. It has a pin or a lock already.</summary>
     internal void Pin() => Interlocked.Increment(ref _pins);
 
     /// <summary>Without a pin, the session is disposed when its last lock is released.</summary>

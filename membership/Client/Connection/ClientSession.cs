@@ -57,6 +57,7 @@ internal sealed partial class ClientSession : IDisposable
                 Version = ProtocolMapping.Version,
                 Process = _process,
                 Purpose = Purpose.Member,
+                ReportsWithoutPool = true,
                 After = Current.Version == 0 ? null : Current.Position.ToMessage(),
             };
         }

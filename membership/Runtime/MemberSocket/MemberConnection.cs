@@ -26,6 +26,9 @@ internal sealed class MemberConnection(Socket socket, EventFeed events, LeaseBoa
     /// <summary>What the client sends.</summary>
     public MemberFrames Incoming => field ??= new MemberFrames(_stream, MemberFrames.MaxClientBytes);
 
+    /// <summary>What its hello said.</summary>
+    public bool ReportsWithoutPool { get; set; }
+
     /// <summary>How many messages the client has not taken yet.</summary>
     public int WaitingCount => _posted.Count;
 

@@ -27,6 +27,7 @@ internal sealed class MemberHandshake(IMemberHost host)
             throw new ClientRefusedException(RefusalReason.Protocol, "the first message of a connection must be Hello");
         }
 
+        connection.ReportsWithoutPool = message.Hello.ReportsWithoutPool;
         return message.Hello.Version == ProtocolVersion
             ? message.Hello
             : throw new ClientRefusedException(

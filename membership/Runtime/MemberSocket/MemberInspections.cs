@@ -26,11 +26,17 @@ internal sealed class MemberInspections(MemberSessions sessions)
 
     /// <summary>
     /// Asks a member's process about no member, which every release of the client library answers without running the
-    /// application's code. False: the process is connected, and has not answered before the token was signalled.
+    /// application's code. False: the process is connected, and has not answered before the token was signalled. One that
+    /// reports without the pool is not asked, because its own hang can fill the pool.
     /// </summary>
     public async Task<bool> AnswersOrIsAwayAsync(MemberId member, CancellationToken cancellation)
     {
-        Task asked = PutAsync(sessions.FindConnection(member), new Inspect(), cancellation);
+        if (sessions.FindConnection(member) is not { ReportsWithoutPool: false } connection)
+        {
+            return true;
+        }
+
+        Task asked = PutAsync(connection, new Inspect(), cancellation);
         await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return !asked.IsCanceled;
     }

@@ -4,7 +4,7 @@ namespace Cluster.Runtime.Processes;
 /// Tells a .NET program whose thread pool is blocked from one whose lock manager hangs. Up to release 0.9.0 the libraries report
 /// from the application's pool, so both are silent. They read the daemon's messages on a thread of their own, and answer
 /// questions on the pool. So the pool is full if that thread wakes up for a question and no answer follows. A stopped process
-/// does not wake up, and one with a free pool answers, as later libraries always do.
+/// does not wake up, and one with a free pool answers. Later libraries say in their hello that they need no such check.
 /// </summary>
 internal sealed class FullPoolCheck
 {

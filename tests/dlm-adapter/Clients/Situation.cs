@@ -31,6 +31,8 @@ internal sealed class Situation : IAsyncDisposable
 
     public ILockSpace Rival { get; private set; } = null!;
 
+    public ILockSpace Space => _provider?.Space ?? _space!;
+
     public static async Task<Situation> StartAsync(string client)
     {
         Situation made = new();
@@ -74,6 +76,13 @@ internal sealed class Situation : IAsyncDisposable
         await _silenceRival();
         Cluster.DeclareDown(RivalNode);
         await Eventually.Holds(() => _state() == LockSpaceState.Stopped, "the lock space to stop");
+    }
+
+    /// <summary>Ends when the client knows of the drain.</summary>
+    public async Task DrainAsync()
+    {
+        Node.Drain(true);
+        await Eventually.Holds(() => Space.LeaveRequested.IsCancellationRequested, "the news of the drain");
     }
 
     public async Task<bool> IsBusyAsync(string name)

@@ -1,5 +1,8 @@
 using Cluster.Locks.Contract;
+using Cluster.Locks.Contract.Coordination;
+using Cluster.Locks.DistributedLock;
 using Cluster.Locks.UserSpace.Client;
+using Medallion.Threading;
 
 namespace Cluster.Locks.Clients.Tests;
 
@@ -64,7 +67,7 @@ public sealed class SituationTests
     public async Task The_provider_also_takes_the_resource_that_its_earlier_releases_take()
     {
         await using Situation situation = await Situation.StartAsync(Situation.Provider);
-        string released = Contract.Coordination.ResourceNames.For("a#b");
+        string released = ResourceNames.For("a#b");
         await using (await situation.TakeAsync("a#b"))
         {
             Assert.True(await situation.IsBusyAsync(released));
@@ -95,22 +98,101 @@ public sealed class SituationTests
 
     [Theory]
     [MemberData(nameof(OfLockd))]
-    public async Task A_drain_takes_no_lock_away_and_admits_no_new_one(string client)
+    public async Task A_drain_takes_no_lock_away_and_admits_new_ones_only_while_it_waits_for_an_earlier_one(string client)
     {
         await using Situation situation = await Situation.StartAsync(client);
         Situation.Handle held = await situation.TakeAsync("a");
-        situation.Node.Drain(true);
+        await situation.DrainAsync();
 
-        await Eventually.Holds(IsRefusedAsync, "a refusal");
-
-        Assert.False(held.Lost.IsCancellationRequested || situation.Server.Lockd.Drained.IsCompleted);
+        Situation.Handle nested = await situation.TakeAsync("b");
+        Assert.False(held.Lost.IsCancellationRequested);
         await held.DisposeAsync();
-        await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
 
-        async Task<bool> IsRefusedAsync() => await Record.ExceptionAsync(async () =>
+        await Assert.ThrowsAsync<LockdConnectException>(() => situation.TryAsync("c", TimeSpan.Zero));
+        Assert.False(nested.Lost.IsCancellationRequested || situation.Server.Lockd.Drained.IsCompleted);
+        await nested.DisposeAsync();
+        await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
+    }
+
+    [Fact]
+    public async Task A_drain_lets_a_call_that_has_its_first_lock_take_the_others()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Provider);
+        Situation.Handle earlier = await situation.TakeAsync("earlier");
+        HeldLock hash = await situation.RivalTakesAsync(ResourceNames.For("a#b"));
+        HeldLock office = await situation.RivalTakesAsync(ResourceNames.For("e", "leader"));
+        await situation.DrainAsync();
+        Situation.Handle later = await situation.TakeAsync("later"); // It keeps the session, and admits nothing.
+        Task<Situation.Handle> both = situation.TakeAsync("a#b");
+        Task<Leadership> campaign = new Election(situation.Space, "e").CampaignAsync("me").AsTask();
+        await earlier.DisposeAsync();
+
+        await hash.UnlockAsync();
+        await office.UnlockAsync();
+
+        await (await both).DisposeAsync();
+        await (await campaign).DisposeAsync();
+        await later.DisposeAsync();
+        await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
+    }
+
+    [Fact]
+    public async Task A_semaphore_waits_for_a_lockd_that_is_away_unless_it_only_tries()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Plain);
+        CountingSemaphore semaphore = new(situation.Space, "s", 2);
+        await situation.Server.StopAsync(isKilled: true);
+        Task<HeldLock> permit = semaphore.AcquireAsync().AsTask();
+        await Assert.ThrowsAsync<LockdConnectException>(() => semaphore.TryAcquireAsync(TimeSpan.Zero).AsTask());
+
+        await situation.Server.StartAsync();
+
+        await using HeldLock held = await Eventually.Ends(permit, "the permit");
+        Assert.True(held.IsValid);
+    }
+
+    [Fact]
+    public async Task A_reader_of_a_name_with_two_resources_does_not_queue_behind_a_writer_of_one()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Plain);
+        await using ClusterSynchronizationProvider provider = new(situation.Space);
+        IDistributedUpgradeableReaderWriterLock both = provider.CreateUpgradeableReaderWriterLock("a#b");
+        IDistributedLockUpgradeableHandle upgrader = await both.AcquireUpgradeableReadLockAsync();
+        Task<HeldLock> writer = situation.RivalTakesAsync("a#b");
+        await Eventually.Holds(IsQueuedAsync, "the writer to queue");
+
+        IDistributedSynchronizationHandle? reader = await both.TryAcquireReadLockAsync();
+
+        Assert.NotNull(reader);
+        await reader.DisposeAsync();
+        await upgrader.UpgradeToWriteLockAsync(Eventually.Deadline);
+        await upgrader.DisposeAsync();
+        await writer;
+
+        async Task<bool> IsQueuedAsync()
         {
-            await using Situation.Handle? more = await situation.TryAsync("b", TimeSpan.Zero);
-        }) is LockdConnectException;
+            await using HeldLock? probe = await situation.Space.TryLockAsync("a#b", LockMode.CR, TimeSpan.Zero);
+            return probe is null;
+        }
+    }
+
+    [Fact]
+    public void The_environment_does_not_replace_a_socket_that_the_provider_was_given()
+    {
+        string? before = Environment.GetEnvironmentVariable(LockdAddress.SocketVariable);
+        Environment.SetEnvironmentVariable(LockdAddress.SocketVariable, "other.sock");
+        try
+        {
+            using ClusterSynchronizationProvider given = new("s", LockdAddress.DefaultSocket); // Neither connects.
+            using ClusterSynchronizationProvider found = new("s");
+
+            Assert.Equal(LockdAddress.DefaultSocket, ((ClusterLocks)given.Space).SocketPath);
+            Assert.Equal(Directory.Exists("/run/lockd"), ((ClusterLocks)found.Space).SocketPath != "other.sock");
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable(LockdAddress.SocketVariable, before);
+        }
     }
 
     [Fact]

@@ -54,6 +54,8 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
 
     public Snapshot State { get; } = new() { Position = new Position(), Epoch = 1 };
 
+    public MemberSocketServer Server => _server!;
+
     public void Start() => _server = new MemberSocketServer(SocketPath, this, NullLogger.Instance);
 
     public async Task StopAsync()

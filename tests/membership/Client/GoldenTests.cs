@@ -13,7 +13,7 @@ public sealed class GoldenTests
     private const string FromDaemons = "daemon.txt";
 
     /// <summary>The feature level whose builds first said what this build says.</summary>
-    private const uint PresentLevel = FeatureLevels.Rollback;
+    private const uint PresentLevel = FeatureLevels.Rules;
 
     private static readonly GoldenFolder s_golden = GoldenFolder.Here();
 

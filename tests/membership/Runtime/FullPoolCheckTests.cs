@@ -1,4 +1,8 @@
+using Cluster.Client.Protocol;
+using Cluster.Client.Tests;
+using Cluster.Membership;
 using Cluster.Runtime.Processes;
+using Cluster.Runtime.Tests.Support;
 
 namespace Cluster.Runtime.Tests;
 
@@ -16,5 +20,19 @@ public sealed class FullPoolCheckTests
 
         Assert.False(check.IsFull(before, _ => answer));
         Assert.Equal(isFull, check.IsFull(after, _ => answer));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_a_client_that_reports_from_the_pool_is_asked(bool reportsWithoutPool)
+    {
+        await using FakeDaemon daemon = new() { Decide = _ => new(OutcomeCode.Accepted, 1, 7, "") };
+        daemon.Grant(1, TimeSpan.FromMinutes(5));
+        using RawClient client = new(daemon.SocketPath);
+        await client.SendAsync(new() { Hello = new Hello { Version = 1, Process = 5, ReportsWithoutPool = reportsWithoutPool } });
+        Assert.True((await client.JoinAsync(1, "g", nonce: 1)).Accepted);
+
+        Assert.Equal(reportsWithoutPool, await daemon.Server.AnswersOrIsAwayAsync(new MemberId(7), new(canceled: true)));
     }
 }

@@ -33,7 +33,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.ConnectTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.ConnectTimeout, TimeSpan.FromDays(1));
         LockdAddress address = LockdAddress.Of(options, Environment.GetEnvironmentVariable);
-        Name = address.Space;
+        (Name, SocketPath) = (address.Space, address.SocketPath);
         _sessions = new SessionSupply(address, options.ConnectTimeout, logger ?? NullLogger.Instance);
     }
 
@@ -44,10 +44,13 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
     public int ValueBlockSize => _sessions.ValueBlockSize;
 
     /// <summary>
-    /// Signalled when an operator drains this node, which waits for the locks that are held. New requests wait for lockd's
-    /// return. Once one has reached lockd again, this is a new token.
+    /// Signalled when an operator drains this node, which waits for the locks that are held. New requests are served until
+    /// the locks from before the drain are released, and then wait for lockd's return. Once one has reached lockd again, this is
+    /// a new token.
     /// </summary>
     public CancellationToken LeaveRequested => _sessions.Leave.Token;
+
+    internal string SocketPath { get; }
 
     // This object outlives its sessions, so only a lock can be lost.
     CancellationToken ILockSpace.Lost => CancellationToken.None;
@@ -102,7 +105,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
         Exception? failure = null;
         try
         {
-            if ((session = _sessions.TryPin()) is null)
+            if ((session = _sessions.TryPin(options?.Beside)) is null)
             {
                 bool isTry = options is not null && (options.Flags & LockFlags.NoQueue) != 0;
                 session = await _sessions.PinAsync(options?.Timeout, retries: !isTry, cancellation).On(Lanes.Callers);

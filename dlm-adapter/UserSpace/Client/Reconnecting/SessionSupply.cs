@@ -9,7 +9,8 @@ namespace Cluster.Locks.UserSpace.Client;
 /// <summary>
 /// Has one session with lockd for new requests, and opens the next when that is lost or asked to leave. lockd serves a session
 /// for as long as it holds any lock, so overlapping locks in one session would prevent a drain for ever. A replaced session is
-/// never disposed under its holders: it closes with its last release.
+/// never disposed under its holders: it closes with its last release. While the drain waits for a lock from before it
+/// anyway, the draining session serves on, because that lock's holder may need another one to finish.
 /// </summary>
 internal sealed partial class SessionSupply(LockdAddress address, TimeSpan connectTimeout, ILogger logger)
 {
@@ -17,6 +18,7 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
 
     private readonly Lock _gate = new();
     private LockdClient? _current;
+    private (LockdClient Session, HeldLock[] Earlier)? _draining;
     private Task<LockdConnectException?>? _opening;
     private bool _isClosed;
 
@@ -27,7 +29,8 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
     public int ValueBlockSize { get; private set; } = 32;
 
     /// <summary>A session that the caller must unpin; null if none is open.</summary>
-    public LockdClient? TryPin()
+    /// <param name="beside">See <see cref="LockRequestOptions.Beside"/>.</param>
+    public LockdClient? TryPin(HeldLock? beside = null)
     {
         lock (_gate)
         {
@@ -38,7 +41,7 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
             }
 
             _current?.Pin();
-            return _current;
+            return _current ?? TryPinDraining(beside);
         }
     }
 
@@ -92,6 +95,18 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
         return last?.UnpinAsync() ?? default;
     }
 
+    private LockdClient? TryPinDraining(HeldLock? beside)
+    {
+        if (_draining is not ({ LostReason: null, LeaveRequested.IsCancellationRequested: true } session, { } earlier)
+            || !(beside is { IsValid: true } || earlier.Any(each => each.IsValid)))
+        {
+            return null;
+        }
+
+        session.Pin();
+        return session;
+    }
+
     private async Task<LockdConnectException?> OpenAsync(bool isRetry)
     {
         await (isRetry ? Lanes.Library.Pause(s_retryPause) : Lanes.Library.Yield());
@@ -108,7 +123,7 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
 
         lock (_gate)
         {
-            (_current, ValueBlockSize) = (session, session.ValueBlockSize);
+            (_current, _draining, ValueBlockSize) = (session, null, session.ValueBlockSize);
             Leave.Set(false);
             if (_isClosed)
             {
@@ -139,7 +154,7 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
         {
             if (_current == session)
             {
-                _current = null;
+                (_current, _draining) = (null, (session, session.ListLocks()));
                 Leave.Set(session.LeaveRequested.IsCancellationRequested);
                 Lanes.Library.Queue(() => _ = session.UnpinAsync().AsTask());
             }
