@@ -68,7 +68,7 @@ internal sealed class KubeletLeases(WorkloadContext context, NodeId self)
     [
         .. from node in core.State.Nodes
            where node.Id != self && node.Kubelet.Length > 0
-           let isHeard = core.IsQuorate(now) && node is { State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false }
+           let isHeard = core.IsQuorate(now) && node is { IsSteady: true }
            select new Peer(node.Id, node.Name, node.Kubelet, isHeard),
     ];
 

@@ -107,7 +107,7 @@ internal sealed partial class RuntimeCluster(
         () => runtime.ReadAsync(
             (node, _) => node.State.Nodes
                 .Where(each => each.Id != self && node.State.Nodes.Count <= Planning.LargeCluster.MaxSmall)
-                .Where(each => each is { State: NodeLifeState.Up, IsSuspect: false, FeatureLevel: >= FeatureLevels.TestedPaths })
+                .Where(each => each is { IsHeard: true, FeatureLevel: >= FeatureLevels.TestedPaths })
                 .Select(each => each.Id.Value).ToArray(),
             CancellationToken.None),
         (node, cancellation) => runtime.AskDaemonAsync(new NodeId(node), PeerFindings.Topic, "all", cancellation));

@@ -119,7 +119,7 @@ internal sealed class OwnReadiness
         }
 
         IEnumerable<NodeRecord> peers = state.Nodes
-            .Where(peer => peer != own && peer is { State: NodeLifeState.Up, IsSuspect: false })
+            .Where(peer => peer != own && peer is { IsHeard: true })
             .Where(peer => peer.FeatureLevel >= FeatureLevels.Tolerance)
             .OrderByDescending(peer => state.Configuration.IsVoter(peer.Id));
         return (own.Name, [.. peers.Take(MaxAsked).Select(peer => peer.Id)]);

@@ -63,7 +63,7 @@ public static class ServiceProjection
             TakesServices = !node.IsDraining && !node.IsArbiter,
             Consents = supervisor is not null || isSilent,
             Supervisor = supervisor,
-            Responsive = node is { State: NodeLifeState.Up, IsSuspect: false } && !isBeingFenced
+            Responsive = node is { IsHeard: true } && !isBeingFenced
                 && (supervisor is not null || (node.IsDraining && !isSilent)),
             OnlyFabricFencing = state.Topology.OnlyCutsOff(node),
             Unavailable = node switch

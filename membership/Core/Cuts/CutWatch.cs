@@ -112,9 +112,9 @@ internal sealed class CutWatch(
 
                 // A node in maintenance may be silent for longer than the tolerance.
                 NodeRecord?[] ends = [state.FindNode(from.Member.Node), state.FindNode(to.Member.Node)];
-                if (!Array.Exists(ends, node => node is { IsSuspect: true, IsMaintained: true }))
+                if (!Array.Exists(ends, node => node is { IsSilentInMaintenance: true }))
                 {
-                    bool isHeard = leads && Array.TrueForAll(ends, node => node is { IsSuspect: false, IsRestarting: false });
+                    bool isHeard = leads && Array.TrueForAll(ends, node => node is { IsAwaited: false });
                     (uint, uint, bool) key = KeyOf(group, from.Member, to.Member);
                     Age age = ages[key] = _ages.TryGetValue(key, out Age last)
                         ? new Age(last.Reported + passed, isHeard ? last.Heard + passed : TimeSpan.Zero)

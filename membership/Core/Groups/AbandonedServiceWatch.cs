@@ -63,5 +63,5 @@ internal sealed class AbandonedServiceWatch(
         state.FindGroup(ServiceNames.SupervisorGroup) is { } group
         && !group.MemberMap.HasAnyOn(node)
         && !group.Departed.Any(each => !each.Clean && each.Member.Node == node)
-        && state.FindNode(node) is { IsSuspect: false, IsRestarting: false };
+        && state.FindNode(node) is { IsAwaited: false };
 }

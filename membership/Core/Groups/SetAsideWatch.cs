@@ -31,7 +31,7 @@ internal sealed class SetAsideWatch(ClusterState state, SettingsInForce settings
         bool isAnySilent = false;
         foreach (NodeRecord node in state.Nodes)
         {
-            if (node is { IsSuspect: true, IsMaintained: true } && HoldsUpGroup(node))
+            if (node.IsSilentInMaintenance && HoldsUpGroup(node))
             {
                 isAnySilent = true;
                 Watch(node, now);

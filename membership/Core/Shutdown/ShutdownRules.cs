@@ -21,7 +21,7 @@ internal sealed class ShutdownRules(
     public bool MembersHaveQuorum => voters.Configuration.IsDecidedBy(Stays);
 
     /// <summary>A suspect node may be dead, so its vote is not counted on.</summary>
-    public bool Stays(NodeId voter) => nodes.Find(voter) is { State: NodeLifeState.Up, IsSuspect: false };
+    public bool Stays(NodeId voter) => nodes.Find(voter) is { IsHeard: true };
 
     public bool IsInGroup(NodeRecord node) =>
         groups.UnprovenMembers(node.Id, node.Incarnation).Any() || groups.AnybodyWaitsFor(node);

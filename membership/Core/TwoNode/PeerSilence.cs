@@ -114,7 +114,7 @@ internal sealed class PeerSilence(NodeId self, SettingsInForce settings, Cluster
 
         _survived = null;
         if (state.FeatureLevel >= FeatureLevels.Tolerance
-            && state.FindNode(survived.Node) is { State: NodeLifeState.Up, IsSuspect: false } node
+            && state.FindNode(survived.Node) is { IsHeard: true } node
             && node.Incarnation == survived.Incarnation
             && (log.Status.IsLeader || node.Resumptions != survived.Resumptions))
         {

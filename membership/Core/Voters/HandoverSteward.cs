@@ -124,7 +124,7 @@ internal sealed class HandoverSteward(
     /// <summary>A voter that is well, that this leader hears, and that reaches all who are cut off.</summary>
     private bool IsCandidate(NodeId voter, MonotonicTime now) =>
         voter != self
-        && state.FindNode(voter) is { State: NodeLifeState.Up, IsDraining: false, IsMaintained: false, IsSuspect: false }
+        && state.FindNode(voter) is { TakesWork: true, IsHeard: true, IsMaintained: false }
         && now - contacts.Of(voter).LastHeard <= settings.Timing.Lease / 2
         && _cutOff.TrueForAll(node => node.Id != voter && Reaches(voter, node.Id, now));
 

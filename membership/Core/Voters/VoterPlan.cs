@@ -306,7 +306,7 @@ internal sealed record VoterPlan(
             : null;
     }
 
-    private bool CouldVote(NodeRecord node) => node is { State: NodeLifeState.Up, IsDraining: false }
+    private bool CouldVote(NodeRecord node) => node.TakesWork
         && InForce.IsLearner(node.Id) && Answers(node.Id) && IsCaughtUp(node.Id);
 
     /// <summary>The learner that is to vote next, if any is there.</summary>

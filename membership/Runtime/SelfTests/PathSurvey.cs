@@ -33,7 +33,7 @@ internal sealed class PathSurvey(NodeId self, Func<CutProbe, Task<bool>> losesLa
         return
         [
             .. daemons.Union(managers)
-                .Where(port => port.Node != self && state.FindNode(port.Node) is { State: NodeLifeState.Up, IsSuspect: false })
+                .Where(port => port.Node != self && state.FindNode(port.Node) is { IsHeard: true })
                 .OrderBy(port => (port.Node.Value < self.Value, port.Node.Value))
                 .Select(port => new CutProbe(port.Node, port.Endpoint, [], MustAccept: true)),
         ];

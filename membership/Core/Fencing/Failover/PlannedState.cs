@@ -66,6 +66,6 @@ public sealed class PlannedState(StateImage image, QuorumPolicy quorum)
 
         return null;
 
-        bool IsMember(NodeId id) => State.FindNode(id) is { State: NodeLifeState.Up, IsSuspect: false };
+        bool IsMember(NodeId id) => State.FindNode(id) is { IsHeard: true };
     }
 }

@@ -19,7 +19,7 @@ internal static class ExecutorRanking
             .Where(node => node != first)
             .Prepend(first)
             .OfType<NodeRecord>()
-            .Where(node => node is { State: NodeLifeState.Up, IsSuspect: false }
+            .Where(node => node is { IsHeard: true }
                 && node != target
                 && state.CanCarryOut(node, level, target.Id) == canCarryOut);
     }

@@ -111,7 +111,7 @@ public sealed class ProbeAssignment
 
     /// <summary>A suspect node soon returns or goes down, unless it is in maintenance.</summary>
     private static bool CanProbe(NodeRecord? node) =>
-        node is { State: NodeLifeState.Up } and not { IsSuspect: true, IsMaintained: true };
+        node is { State: NodeLifeState.Up, IsSilentInMaintenance: false };
 
     private static ProbedLevel Level(
         ClusterState state, NodeRecord target, IReadOnlyList<string> devices, IEnumerable<PathRecord> reports) =>

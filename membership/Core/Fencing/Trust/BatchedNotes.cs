@@ -62,7 +62,7 @@ internal sealed class BatchedNotes(NodeId self, ClusterState state)
     /// <summary>If the path is reported already, no further report is to be expected.</summary>
     private bool MayWait(DeviceNote note) =>
         ProbePlan.Applies(state)
-        && state.FindNode(new NodeId(note.Target)) is { State: NodeLifeState.Up, IsSuspect: false } node
+        && state.FindNode(new NodeId(note.Target)) is { IsHeard: true } node
         && state.OpenOperation(node.Id, node.Incarnation) is null
         && !(note.IsOfFile ? state.FilePathsTo(node.Id) : state.PathsTo(node.Id))
             .Any(path => path.Reporter == self && path.Device == note.Device);

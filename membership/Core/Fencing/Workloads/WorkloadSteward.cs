@@ -101,7 +101,7 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
     }
 
     private bool CanAct(NodeRecord node) =>
-        node is { HasWorkload: true, State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false }
+        node is { HasWorkload: true, IsSteady: true }
         && (options.Releasers.Count == 0 || options.Releasers.Contains(node.Name));
 
     private static OwedRelease Describe(FenceOperation operation, TimeSpan knownFor, long wallClockMs)

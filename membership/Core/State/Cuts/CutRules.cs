@@ -74,7 +74,7 @@ internal sealed class CutRules(
         List<MemberCut> refused = missed.FindAll(cut => cut.JoinerEndpoint.Length > 0 && !HasLost(new NodeId(cut.From)));
         string[] names = [.. missed.Select(cut => nodes[new NodeId(cut.From)].Name).Distinct()];
         if (!report.IsOpen && refused.Count > 0 && names.Length > 1
-            && nodes[new NodeId(report.To)] is { IsSuspect: false, IsRestarting: false }
+            && nodes[new NodeId(report.To)] is { IsAwaited: false }
             && CutSides.ServedAlone(groups.All, refused[0]) is { Count: > 0 } lost)
         {
             missed.ForEach(cut => cuts.Reverse(cut, lost.ConvertAll(group => group.Name)));

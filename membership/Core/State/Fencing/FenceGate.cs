@@ -86,14 +86,13 @@ internal sealed class FenceGate(
     /// <summary>A lock space waits on all nodes for its fence. These causes can wait, so they ask more of the target.</summary>
     private GateVerdict? ByCondition(FenceCause cause, NodeRecord node)
     {
-        bool isSteady = node is { State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false };
         return cause switch
         {
-            FenceCause.NotReady when !isSteady || node.IsDraining =>
+            FenceCause.NotReady when !node.IsSteady || node.IsDraining =>
                 new GateVerdict(HoldCause.Busy, "it is silent, restarting or draining"),
             FenceCause.NotReady when ledger.OpenOperations.Any(each => each.Hold != HoldCause.Kubelet) =>
                 new GateVerdict(HoldCause.Busy, "another fence operation is open"),
-            FenceCause.FailedStop when !isSteady || node.IsShuttingDown =>
+            FenceCause.FailedStop when !node.IsSteady || node.IsShuttingDown =>
                 new GateVerdict(HoldCause.Busy, "it is silent, restarting or shutting down"),
             FenceCause.FailedStop when !MayBeStopped(node) =>
                 new GateVerdict(HoldCause.NoDevice, "no fence device is ready to stop its machine"),
@@ -111,7 +110,7 @@ internal sealed class FenceGate(
     {
         // A lock space that accepts an expired lease needs no device.
         bool needsDevice = cause == FenceCause.Operator
-            ? seen.OnlyIfItCanWork && node is { State: NodeLifeState.Up, IsSuspect: false }
+            ? seen.OnlyIfItCanWork && node is { IsHeard: true }
             : group is not { AcceptsExpiredLease: true };
         return context.FeatureLevel >= FeatureLevels.Rules && needsDevice && WhyItFails(node, seen) is { } why
             ? new GateVerdict(HoldCause.NoDevice, $"no fence device is ready for it: {why}")

@@ -14,7 +14,7 @@ internal sealed class SummaryRules(StateContext context, NodeTable nodes, GroupT
 
     /// <summary>Whether the node is silent in maintenance, and other members of the group could go on without it.</summary>
     public static bool CanSetAside(NodeRecord node, GroupRecord group) =>
-        node is { State: NodeLifeState.Up, IsSuspect: true, IsMaintained: true }
+        node is { IsSilentInMaintenance: true }
         && group.MemberMap.HasAnyOn(node.Id)
         && group.Members.Any(each => each.Member.Node != node.Id)
         && group.Members.All(each => each.Member.Node != node.Id || each.Summary.Length > 0)

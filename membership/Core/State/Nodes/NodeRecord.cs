@@ -39,9 +39,6 @@ public sealed class NodeRecord
     /// <summary>The node still prepares for its maintenance. If it fails meanwhile, that ends, and it is fenced (L7).</summary>
     public bool IsMaintenancePending { get; internal set; }
 
-    /// <summary>Its maintenance is in effect, so its silence is waited for.</summary>
-    internal bool IsSpared => IsMaintained && !IsMaintenancePending;
-
     /// <summary>Lock managers on it are asked to leave their groups, and none may join. Ends when it has left and joins again.</summary>
     public bool IsDraining { get => (Intent & NodeIntent.Drain) != 0; internal set => Intend(NodeIntent.Drain, value); }
 

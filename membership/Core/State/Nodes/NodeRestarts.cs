@@ -52,7 +52,7 @@ internal sealed class NodeRestarts(
             return new($"clusterd is restarting on {restarting.Name}; wait for that", IsTemporary: true);
         }
 
-        bool Votes(NodeId voter) => Array.Exists(others, other => other.Id == voter && !other.IsRestarting && !other.IsSuspect);
+        bool Votes(NodeId voter) => Array.Exists(others, other => other.Id == voter && !other.IsAwaited);
         if (voters.Configuration.IsDecidedBy(Votes))
         {
             return null;
