@@ -70,7 +70,7 @@ public sealed record NodeDocument
     /// <summary>True while the node prepares for its maintenance. If it fails meanwhile, it is still fenced.</summary>
     public bool? MaintenancePending { get; init; }
 
-    /// <summary>Only in the response to a drain or a maintenance: what follows that may not be meant.</summary>
+    /// <summary>Only in the response to a drain, a maintenance or a leave: what follows that may not be meant.</summary>
     public string? Warning { get; init; }
 
     /// <summary>Whether it is being drained: lock managers on it are asked to leave their groups, and none may join.</summary>

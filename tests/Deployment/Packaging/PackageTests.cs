@@ -74,7 +74,7 @@ public sealed class PackageTests(BuiltPackages packages)
         string[] names =
         [
             "clusterd.service", "lockd.service", "cluster-dlmd.service", "cluster-dlmd-release.service",
-            "cluster-services.service",
+            "cluster-services.service", "clusterd-stay-awake.service",
         ];
         foreach (string name in names)
         {

@@ -88,6 +88,20 @@ public sealed class ForecastTests
         Assert.Equal(before, api.Cluster.Picture());
     }
 
+    [Theory]
+    [InlineData(3, "warning: if n2 fails afterwards, there is no quorum")]
+    [InlineData(5, "")]
+    public async Task A_leave_names_the_failovers_that_it_ends(int size, string warning)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(WithService(size));
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(0, await terminal.RunAsync(["leave", "n1", "--who", "ada"]));
+
+        Assert.StartsWith(warning, terminal.Error, StringComparison.Ordinal);
+        Assert.Equal(warning.Length == 0, terminal.Error.Length == 0);
+    }
+
     [Fact]
     public async Task A_drain_names_the_service_that_it_stops()
     {

@@ -46,13 +46,14 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         {
             string node = result.GetRequiredValue(name);
             using ApiClient api = common.Connect(result, console);
-            (_, string text) = await api.PostAsync(
+            (NodeDocument after, string text) = await api.PostAsync(
                 $"/v1/nodes/{Uri.EscapeDataString(node)}/leave",
                 new NodeLeaveRequest { Who = CommonOptions.Who(result, who, console), Force = result.GetValue(force) ? true : null },
                 ApiJson.Default.NodeLeaveRequest,
                 ApiJson.Default.NodeDocument,
                 null,
                 cancellation).ConfigureAwait(false);
+            await WarnAsync(after).ConfigureAwait(false);
             await console.Out.WriteLineAsync(result.GetValue(common.Json)
                 ? text
                 : $"{node} is leaving, and its daemon stops. It rejoins when the daemon restarts; 'clusterctl nodes remove {node}' removes it from the cluster.")
@@ -61,6 +62,9 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         });
         return command;
     }
+
+    private Task WarnAsync(NodeDocument after) =>
+        after.Warning is { } warning ? console.Error.WriteLineAsync(Words.Safe($"warning: {warning}")) : Task.CompletedTask;
 
     private Command Build(string verb, string description, string on, string off, Option<bool>? wait, DurationOption? timeout)
     {
@@ -81,11 +85,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             (NodeDocument after, string text) = await PostAsync(
                 api, node, verb, CommonOptions.Who(result, who, console), begins, cancellation).ConfigureAwait(false);
-            if (after.Warning is { } warning)
-            {
-                await console.Error.WriteLineAsync(Words.Safe($"warning: {warning}")).ConfigureAwait(false);
-            }
-
+            await WarnAsync(after).ConfigureAwait(false);
             string outcome = begins ? on : off;
             if (begins && wait is not null && result.GetValue(wait))
             {

@@ -58,6 +58,7 @@ internal static class ForecastProjection
         List<ServiceForecastDocument> moves = [];
         Do(plan.Drain, work.Drain, empties: true);
         Do(plan.Maintenance, work.Maintain, empties: false);
+        Do(plan.Leave, work.Leave, empties: true);
         Do(plan.Remove, work.Remove, empties: true);
         ForecastDocument after = Copy(work.State, facts with { AgreedTurns = null }, null)(list);
         string[] warnings = [.. moves.Select(PlacementOutlook.WarningOf).OfType<string>(), .. Ended(before, after, plan)];

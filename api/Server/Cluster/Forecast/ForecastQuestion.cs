@@ -10,7 +10,9 @@ internal sealed record ForecastQuestion
 
     public string? Maintenance { get; init; }
 
+    public string? Leave { get; init; }
+
     public string? Remove { get; init; }
 
-    public bool HasPlan => (Drain ?? Maintenance ?? Remove) is not null;
+    public bool HasPlan => (Drain ?? Maintenance ?? Leave ?? Remove) is not null;
 }

@@ -150,7 +150,7 @@ internal static class NodeChangeEndpoints
         }
 
         change.Labels.AddRange(Labels(UpgradeProgress.KeepHold(node.Labels, body.Labels)));
-        string? warning = await WarningAsync(node, change, cluster, cancellation).ConfigureAwait(false);
+        string? warning = await WarningAsync(PlanOf(node, change), cluster, cancellation).ConfigureAwait(false);
         return Warned(
             await SubmitAsync($"Changing {node.Name}", node.Name, change, request, cluster, writer, cancellation).ConfigureAwait(false),
             warning);
@@ -170,7 +170,7 @@ internal static class NodeChangeEndpoints
         var change = new NodeConfigure { Node = node.Id, Who = RequestBody.Who(body.Who), BasedOn = NodeTag.Asked(request, node.Url) };
         set(change, body.On ?? true);
         what = $"{what} {node.Name}";
-        string? warning = await WarningAsync(node, change, cluster, cancellation).ConfigureAwait(false);
+        string? warning = await WarningAsync(PlanOf(node, change), cluster, cancellation).ConfigureAwait(false);
         if (!change.Maintenance || writer.IsDry)
         {
             return Warned(
@@ -188,16 +188,16 @@ internal static class NodeChangeEndpoints
         return Warned(NodeEndpoints.Tagged(after, request.HttpContext.Response), warning);
     }
 
-    /// <summary>The services that a drain or a maintenance stops, and the failovers that it ends; null if there are none.</summary>
-    private static async Task<string?> WarningAsync(
-        NodeDocument node, NodeConfigure change, ICluster cluster, CancellationToken cancellation)
+    private static ForecastQuestion PlanOf(NodeDocument node, NodeConfigure change) => new()
     {
-        var plan = new ForecastQuestion
-        {
-            Node = node.Name,
-            Drain = change.Draining ? node.Name : null,
-            Maintenance = change.Maintenance ? node.Name : null,
-        };
+        Node = node.Name,
+        Drain = change.Draining ? node.Name : null,
+        Maintenance = change.Maintenance ? node.Name : null,
+    };
+
+    /// <summary>The services that planned work stops, and the failovers that it ends; null if there are none.</summary>
+    private static async Task<string?> WarningAsync(ForecastQuestion plan, ICluster cluster, CancellationToken cancellation)
+    {
         try
         {
             return plan.HasPlan ? (await cluster.ForecastAsync(plan, cancellation).ConfigureAwait(false)).Plan?.Warning : null;
@@ -259,13 +259,15 @@ internal static class NodeChangeEndpoints
             throw Problems.StillUsed(node.Name, members, [.. lockSpaces.OfType<string>().Distinct()]);
         }
 
+        string? warning =
+            await WarningAsync(new() { Node = node.Name, Leave = node.Name }, cluster, cancellation).ConfigureAwait(false);
         node = await SayFarewellAsync(node, keepQuorum: body.Force != true, cluster, writer, cancellation).ConfigureAwait(false);
         if (!writer.IsDry)
         {
             order.Ask();
         }
 
-        return TypedResults.Accepted(node.Url, node);
+        return TypedResults.Accepted(node.Url, node with { Warning = warning });
     }
 
     /// <summary>The state decides, so that no other node's farewell, and no lock manager's join, comes between the check and the deed. A node that is refused runs on.</summary>

@@ -35,15 +35,19 @@ public sealed class PlannedState(StateImage image, QuorumPolicy quorum)
     public string? Maintain(NodeId node) =>
         Try(new Command { NodeConfigure = new() { Node = node.Value, Who = Who, Maintenance = true } }) ?? Settle();
 
-    /// <summary>Removes a node. A member is drained and leaves first.</summary>
-    public string? Remove(NodeId node)
+    /// <summary>Has a node leave gracefully, if it is a member.</summary>
+    public string? Leave(NodeId node)
     {
         string? refusal = State.FindNode(node) is { State: NodeLifeState.Up } member
-            ? Drain(node) ?? Try(new Command { NodeLeave = new() { Node = node.Value, Incarnation = member.Incarnation.Value } })
+            ? Try(new Command { NodeLeave = new() { Node = node.Value, Incarnation = member.Incarnation.Value } })
             : null;
-        return refusal ?? Settle(leaver: node)
-            ?? Try(new Command { NodeRemove = new() { Node = node.Value, Who = Who } }) ?? Settle(leaver: node);
+        return refusal ?? Settle(leaver: node);
     }
+
+    /// <summary>Removes a node. A member is drained and leaves first.</summary>
+    public string? Remove(NodeId node) =>
+        (State.FindNode(node) is { State: NodeLifeState.Up } ? Drain(node) : null) ?? Leave(node)
+        ?? Try(new Command { NodeRemove = new() { Node = node.Value, Who = Who } }) ?? Settle(leaver: node);
 
     private string? Try(Command command) => State.Try(command, 0) is { Accepted: false } outcome ? outcome.Detail : null;
 
