@@ -12,12 +12,13 @@ internal sealed class PeerSilence(NodeId self, SettingsInForce settings, Cluster
     private Survived? _survived;
     private MonotonicTime? _recordAt;
     private Incarnation _incarnation;
+    private (TimeSpan Sum, MonotonicTime LastAt) _stalls = (TimeSpan.Zero, MonotonicTime.DistantPast);
 
     /// <summary>When the peer was last heard, or the two became a pair.</summary>
     public MonotonicTime Since { get; private set; }
 
     /// <summary>For how long this process has not run since then.</summary>
-    public TimeSpan Stalled { get; set; }
+    public TimeSpan Stalled { get; private set; }
 
     /// <summary>What is left of former silences, in tolerances.</summary>
     public double Debt { get; private set; }
@@ -64,6 +65,13 @@ internal sealed class PeerSilence(NodeId self, SettingsInForce settings, Cluster
             _ => IsFlapping || peer.State != NodeLifeState.Up ? TimeSpan.Zero : tolerated,
         };
     }
+
+    /// <summary>This process has not run for <paramref name="gap"/>.</summary>
+    public void Stall(TimeSpan gap, MonotonicTime agreedAt, MonotonicTime now) =>
+        (Stalled, _stalls) = (Stalled + gap, (StalledSince(agreedAt) + gap, now));
+
+    /// <summary>For how long this process has not run since the two last agreed on their turns.</summary>
+    public TimeSpan StalledSince(MonotonicTime agreedAt) => _stalls.LastAt > agreedAt ? _stalls.Sum : TimeSpan.Zero;
 
     /// <summary>This node has another peer, or none.</summary>
     public void Reset(MonotonicTime now) => (Since, Stalled, Debt, _survived) = (now, TimeSpan.Zero, 0, null);

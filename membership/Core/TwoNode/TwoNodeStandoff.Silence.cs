@@ -97,7 +97,7 @@ internal sealed partial class TwoNodeStandoff
     /// <summary>This process was stalled: the silence may be its own.</summary>
     void IDuty.Paused(TimeSpan gap, MonotonicTime now)
     {
-        silence.Stalled += gap;
+        silence.Stall(gap, _partner.IsNone ? now : turns.With(_partner).AgreedAt, now);
         _retreat.Paused();
         foreach (NodeId node in _heard.Keys.ToArray())
         {

@@ -62,6 +62,7 @@ internal sealed partial class TwoNodeStandoff
     /// <summary>
     /// A contact that was too brief to renew the turns restarts the tolerance only as far as the order still fits into its turn.
     /// Otherwise the next turn would let the peer switch this node off, and a hung peer would be fenced minutes later.
+    /// The peer still has its whole allowance since the turns began, and no stall of this process counts against it (L5).
     /// </summary>
     private MonotonicTime BeforeTurnEnds(NodeRecord peer, MonotonicTime wanted)
     {
@@ -75,7 +76,8 @@ internal sealed partial class TwoNodeStandoff
         // The step is also the time that is left for writing the intent.
         TimeSpan step = TimeSpan.FromMilliseconds(500);
         TimeSpan length = targetLevels.DeadlineOf(level, AttemptAction.SwitchOff, peer.Id) + step;
-        MonotonicTime earliest = MonotonicTime.Max(Over(peer.Id), agreedAt + (wanted - silence.Since));
+        TimeSpan allowed = wanted - silence.Since - silence.Stalled + silence.StalledSince(agreedAt);
+        MonotonicTime earliest = MonotonicTime.Max(Over(peer.Id), agreedAt + allowed);
         MonotonicTime start = turns.NextStart(peer, earliest, length);
         while (start < wanted && turns.NextStart(peer, start + step, length) == start + step)
         {

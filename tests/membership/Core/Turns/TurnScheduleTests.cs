@@ -197,6 +197,23 @@ public sealed class TurnScheduleTests
         }
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Its_own_pause_before_a_brief_contact_does_not_shorten_the_tolerance_of_its_peer(int first)
+    {
+        for (double contact = 0.01; contact < 0.4; contact *= 1.5)
+        {
+            FencingRig rig = Pair(favoured: (uint)first);
+            rig.Disturb(rig[first], 4.5);
+            rig.Run(contact);
+            rig.Disturb(rig[3 - first], 4.8);
+            rig.Run(5);
+
+            Assert.Empty(rig.Orders);
+        }
+    }
+
     [Fact]
     public void Without_a_carrier_on_both_the_first_node_stays_first()
     {
