@@ -112,8 +112,9 @@ public sealed class CountingSemaphore
     }
 
     private async Task<HeldLock> LockAsync(string resource, TimeSpan? timeout, HeldLock? turn, CancellationToken cancellation) =>
-        await _space.LockAsync(
-            resource, LockMode.EX, Standalone.Options() with { Timeout = timeout, Beside = turn }, cancellation).On(Lanes.Callers);
+        await _space
+            .LockAsync(resource, LockMode.EX, Standalone.Options() with { Timeout = timeout, Beside = turn }, cancellation)
+            .On(Lanes.Callers);
 
     private string Permit(int index) => ResourceNames.For(_name, $"slot-{index}");
 }

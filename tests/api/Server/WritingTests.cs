@@ -37,7 +37,6 @@ public sealed class WritingTests
                 Requester = "operator",
                 Cause = FenceCause.Operator,
                 IdempotencyKey = "key-1",
-                OnlyIfItCanWork = true,
             },
             sent!.FenceOpen);
         await api.GetAsync(response.Headers.Location!.ToString());

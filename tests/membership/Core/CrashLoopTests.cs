@@ -28,10 +28,11 @@ public sealed class CrashLoopTests
     }
 
     [Tier(Tier.Shipped)]
-    [Fact]
-    public void The_mutant_waits_for_ever()
+    [Theory]
+    [InlineData(ToleranceMutations.TolerateCrashLoop)]
+    public void The_mutant_waits_for_ever(ToleranceMutations mutant)
     {
-        Begin(ToleranceMutations.TolerateCrashLoop);
+        Begin(mutant);
 
         Restart([3], 50, lifetime: 2);
 

@@ -81,7 +81,9 @@ public sealed class MutantTests
             typeof(TwoNodeDiskTests), typeof(RestartPointTests), typeof(DrillStewardTests));
         AssertCovered(mutant => mutant.Kernel);
         AssertCovered(mutant => mutant.Petting);
-        AssertCovered(mutant => mutant.Tolerance, typeof(CutWitnessTests), typeof(CutTests), typeof(TurnSearchTests), typeof(TurnScheduleTests));
+        AssertCovered(
+            mutant => mutant.Tolerance, typeof(CutWitnessTests), typeof(CutTests), typeof(TurnSearchTests),
+            typeof(TurnScheduleTests), typeof(CrashLoopTests));
 
         // The simulator hunts a mutant, unless a theory in one of the named classes catches it.
         static void AssertCovered<T>(Func<Mutant, T> switchOf, params Type[] classes)
