@@ -4,7 +4,7 @@ using Cluster.Api.Cli.Demo.Gfs2;
 
 namespace Cluster.Api.Cli.Demo;
 
-/// <summary>The result of a demo, as <c>--report</c> writes it. docs/operating/demo.md documents the fields.</summary>
+/// <summary>The result of a demo, as <c>--report</c> writes it. docs/internals/operations.md documents the fields.</summary>
 internal sealed record DemoReport
 {
     public required bool Ok { get; init; }

@@ -15,10 +15,13 @@ public sealed partial class NameTableTests
         remap_simple remap_simple_off remap_automatic remap_complex_1 remap_complex_2 get_metadata check_metadata_dummy check_metadata_watchdog validate_dummy
         """;
 
-    [Fact]
-    public void The_page_names_only_cases_of_the_list()
+    [Theory]
+    [InlineData("docs/fencing/pacemaker.md", "## Differences in fencing")]
+    [InlineData("docs/internals/fencing.md", "cts-fencing")]
+    public void The_page_names_only_cases_of_the_list(string page, string after)
     {
-        string[] named = [.. Row().Matches(File.ReadAllText(Path.Combine(Root(), "docs/fencing/pacemaker.md")).Split("## Differences in fencing")[1]).Select(row => row.Groups["name"].Value)];
+        string table = File.ReadAllText(Path.Combine(Root(), page)).Split(after, 2)[1];
+        string[] named = [.. Row().Matches(table).Select(row => row.Groups["name"].Value)];
         Assert.NotEmpty(named);
         Assert.Empty(named.Except(Split()));
     }
