@@ -93,7 +93,7 @@ public sealed class ForecastTests
     [InlineData(5, "")]
     public async Task A_leave_names_the_failovers_that_it_ends(int size, string warning)
     {
-        await using ApiFixture api = await ApiFixture.StartAsync(WithService(size));
+        await using ApiFixture api = await ApiFixture.StartAsync(Ready(size));
         var terminal = new Terminal(api.Address.ToString());
 
         Assert.Equal(0, await terminal.RunAsync(["leave", "n1", "--who", "ada"]));
@@ -168,6 +168,13 @@ public sealed class ForecastTests
     /// <summary>The service runs on n1, and only n2 could take it. Two nodes are in two-node mode.</summary>
     private static FakeCluster WithService(int size)
     {
+        FakeCluster cluster = Ready(size);
+        cluster.RunWebService();
+        return cluster;
+    }
+
+    private static FakeCluster Ready(int size)
+    {
         var cluster = new FakeCluster
         {
             Nodes =
@@ -178,7 +185,6 @@ public sealed class ForecastTests
         };
         ClusterSettings settings = ClusterSettings.Default with { Quorum = new() { TwoNode = size == 2 } };
         Do(cluster, new() { SettingsChange = new() { BasedOn = 1, Settings = settings.ToSettings(), Who = "ada" } });
-        cluster.RunWebService();
         return cluster;
     }
 }
