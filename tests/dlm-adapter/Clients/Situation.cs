@@ -13,10 +13,14 @@ internal sealed class Situation : IAsyncDisposable
     public const string Plain = "ClusterLocks";
     public const string Provider = "DistributedLock";
     public const string InProcess = "in process";
+    public const string Python = "Python";
+    public const string Shell = "shell";
+    public const string Grpc = "gRPC";
 
     private readonly Stack<IAsyncDisposable> _owned = new();
     private ClusterSynchronizationProvider? _provider;
     private ILockSpace? _space;
+    private IOtherClient? _other;
     private Func<Task> _silenceRival = () => Task.CompletedTask;
     private Func<LockSpaceState> _state = null!;
 
@@ -45,19 +49,28 @@ internal sealed class Situation : IAsyncDisposable
             return made;
         }
 
-        RestartingCluster cluster = made.Own(await RestartingCluster.StartAsync(2));
+        Assert.SkipWhen(client == Python && !Programs.Installed("python3"), Programs.Missing("python3"));
+        RestartingCluster cluster = made.Own(await RestartingCluster.StartAsync(
+            2, settings => client == Grpc ? settings with { Grpc = new() { Socket = $"{settings.ClientSocket}.g" } } : settings));
         (made.Server, made.Node, made.Rival) = (cluster[0], cluster[0].Machine, await cluster[1].ConnectAsync());
         (made.Cluster, made.RivalNode) = (cluster.Cluster, cluster[1].Machine);
         made._state = () => cluster[0].Lockd.GetStatus("s")!.State;
         string socket = cluster[0].Relay.Path;
         made._provider = client == Provider ? made.Own(new ClusterSynchronizationProvider("s", socket)) : null;
         made._space = client == Plain ? made.Own(new ClusterLocks(new() { Space = "s", SocketPath = socket })) : null;
+        made._other = client switch
+        {
+            Python or Shell => made.Own(new ProgramClient(cluster[0].Socket, isPython: client == Python)),
+            Grpc => made.Own(new GrpcClient($"{cluster[0].Socket}.g")),
+            _ => null,
+        };
         return made;
     }
 
     /// <summary>Null if the client reports another holder.</summary>
     public async Task<Handle?> TryAsync(string name, TimeSpan timeout, CancellationToken cancellation = default) =>
-        _provider is not null
+        _other is not null ? await _other.TryAsync(name, timeout, cancellation)
+        : _provider is not null
             ? await _provider.TryAcquireLockAsync(name, timeout, cancellation) is { } handle
                 ? new Handle(handle, handle.HandleLostToken)
                 : null
@@ -66,6 +79,16 @@ internal sealed class Situation : IAsyncDisposable
                 : null;
 
     public async Task<Handle> TakeAsync(string name) => (await TryAsync(name, Eventually.Deadline))!;
+
+    /// <summary>The client's own word for why a request fails; null if it does not.</summary>
+    public async Task<string?> FailureOfAsync(string name, TimeSpan timeout)
+    {
+        Exception? failure = await Record.ExceptionAsync(async () =>
+        {
+            await using Handle? held = await TryAsync(name, timeout);
+        });
+        return failure is IOtherClient.FailedException ? failure.Message : failure?.GetType().Name;
+    }
 
     public Task<HeldLock> RivalTakesAsync(string name) =>
         Eventually.Ends(Rival.LockAsync(name, LockMode.EX).AsTask(), $"the rival's lock on {name}");
@@ -108,6 +131,9 @@ internal sealed class Situation : IAsyncDisposable
 
     internal sealed record Handle(IAsyncDisposable Held, CancellationToken Lost) : IAsyncDisposable
     {
+        /// <summary>The holder, as lockd sees it.</summary>
+        public int Process { get; init; } = Environment.ProcessId;
+
         public ValueTask DisposeAsync() => Held.DisposeAsync();
     }
 }

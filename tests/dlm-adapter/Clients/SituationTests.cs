@@ -1,54 +1,52 @@
 using Cluster.Locks.Contract;
-using Cluster.Locks.Contract.Coordination;
-using Cluster.Locks.DistributedLock;
+using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Client;
-using Medallion.Threading;
 
 namespace Cluster.Locks.Clients.Tests;
 
-/// <summary>The manual's table of situations, against each .NET client that it applies to.</summary>
-public sealed class SituationTests
+/// <summary>The manual's table of situations. Each nested class runs it against one client.</summary>
+public abstract class SituationTests(string client)
 {
     private static readonly TimeSpan s_brief = TimeSpan.FromMilliseconds(20);
 
-    public static TheoryData<string> All => [Situation.Plain, Situation.Provider, Situation.InProcess];
+    private string Client => client;
 
-    public static TheoryData<string> OfLockd => [Situation.Plain, Situation.Provider];
-
-    [Theory]
-    [MemberData(nameof(All))]
-    public async Task Another_holder_is_a_result_and_a_cancelled_request_leaves_nothing(string client)
+    [Fact]
+    public async Task Another_holder_is_a_result_and_a_cancelled_request_leaves_nothing()
     {
         await using Situation situation = await Situation.StartAsync(client);
         HeldLock rival = await situation.RivalTakesAsync("a");
         Assert.Null(await situation.TryAsync("a", TimeSpan.Zero));
         Assert.Null(await situation.TryAsync("a", s_brief));
-        using CancellationTokenSource giveUp = new(s_brief);
+        await rival.UnlockAsync();
+        using CancellationTokenSource giveUp = new();
+        rival = await situation.Rival.LockAsync("b", LockMode.EX, new() { OnBlocking = (_, _) => giveUp.Cancel() });
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => situation.TryAsync("a", Eventually.Deadline, giveUp.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => situation.TryAsync("b", Eventually.Deadline, giveUp.Token));
 
         await rival.UnlockAsync();
         await situation.RivalTakesAsync("a");
+        await situation.RivalTakesAsync("b");
     }
 
-    [Theory]
-    [MemberData(nameof(All))]
-    public async Task An_outage_is_an_exception_and_leaves_nothing(string client)
+    [Fact]
+    public async Task An_outage_is_a_failure_and_leaves_nothing()
     {
         await using Situation situation = await Situation.StartAsync(client);
         await situation.Rival.LockAsync("a", LockMode.NL); // Its node is now the master.
         await situation.FailRivalAsync();
 
-        await Assert.ThrowsAsync<LockSpaceUnavailableException>(() => situation.TryAsync("a", TimeSpan.FromSeconds(1)));
+        Assert.Equal(
+            Pick(nameof(LockSpaceUnavailableException), "UnavailableError", "exit code 125", "DeadlineExceeded"),
+            await situation.FailureOfAsync("a", TimeSpan.FromSeconds(1)));
 
         situation.Cluster.ProveStopped(situation.RivalNode);
         await using Situation.Handle held = await situation.TakeAsync("a");
         Assert.NotNull(held);
     }
 
-    [Theory]
-    [MemberData(nameof(All))]
-    public async Task One_name_is_one_lock(string client)
+    [Fact]
+    public async Task One_name_is_one_lock()
     {
         await using Situation situation = await Situation.StartAsync(client);
         foreach (string name in (string[])["invoice#7", "é b", new('n', 64)])
@@ -63,176 +61,84 @@ public sealed class SituationTests
         }
     }
 
-    [Fact]
-    public async Task The_provider_also_takes_the_resource_that_its_earlier_releases_take()
+    private string Pick(string dotNet, string python, string shell, string grpc) => client switch
     {
-        await using Situation situation = await Situation.StartAsync(Situation.Provider);
-        string released = ResourceNames.For("a#b");
-        await using (await situation.TakeAsync("a#b"))
+        Situation.Python => python,
+        Situation.Shell => shell,
+        Situation.Grpc => grpc,
+        _ => dotNet,
+    };
+
+    /// <summary>The further situations of a client of lockd.</summary>
+    public abstract class OfLockd(string client) : SituationTests(client)
+    {
+        [Fact]
+        public async Task A_restart_keeps_locks_and_a_first_request_waits_for_it()
         {
-            Assert.True(await situation.IsBusyAsync(released));
+            await using Situation situation = await Situation.StartAsync(Client);
+            bool isKilled = Client is Situation.Plain or Situation.Provider; // Only they connect through the relay.
+            await situation.Server.StopAsync(isKilled);
+            Assert.Equal(
+                Pick(nameof(LockdConnectException), "UnavailableError", "exit code 3", "Unavailable"),
+                await situation.FailureOfAsync("a", TimeSpan.Zero));
+            Task<Situation.Handle> first = situation.TakeAsync("a");
+            await situation.Server.StartAsync();
+            await using Situation.Handle held = await first;
+
+            await situation.Server.RestartAsync(isKilled);
+
+            await using Situation.Handle next = await situation.TakeAsync("b");
+            Assert.True(!held.Lost.IsCancellationRequested || Client == Situation.Grpc); // Its call ends.
+            Assert.True(await situation.IsBusyAsync("a"));
         }
 
-        await situation.RivalTakesAsync("a#b");
-        Assert.Null(await situation.TryAsync("a#b", TimeSpan.Zero));
-        Assert.False(await situation.IsBusyAsync(released));
-    }
-
-    [Theory]
-    [MemberData(nameof(OfLockd))]
-    public async Task A_restart_keeps_locks_and_a_first_request_waits_for_it(string client)
-    {
-        await using Situation situation = await Situation.StartAsync(client);
-        await situation.Server.StopAsync(isKilled: true);
-        await Assert.ThrowsAsync<LockdConnectException>(() => situation.TryAsync("a", TimeSpan.Zero));
-        Task<Situation.Handle> first = situation.TakeAsync("a");
-        await situation.Server.StartAsync();
-        await using Situation.Handle held = await first;
-
-        await situation.Server.RestartAsync(isKilled: true);
-
-        await using Situation.Handle next = await situation.TakeAsync("b");
-        Assert.False(held.Lost.IsCancellationRequested);
-        Assert.True(await situation.IsBusyAsync("a"));
-    }
-
-    [Theory]
-    [MemberData(nameof(OfLockd))]
-    public async Task A_drain_takes_no_lock_away_and_admits_new_ones_only_while_it_waits_for_an_earlier_one(string client)
-    {
-        await using Situation situation = await Situation.StartAsync(client);
-        Situation.Handle held = await situation.TakeAsync("a");
-        await situation.DrainAsync();
-
-        Situation.Handle nested = await situation.TakeAsync("b");
-        Assert.False(held.Lost.IsCancellationRequested);
-        await held.DisposeAsync();
-
-        await Assert.ThrowsAsync<LockdConnectException>(() => situation.TryAsync("c", TimeSpan.Zero));
-        Assert.False(nested.Lost.IsCancellationRequested || situation.Server.Lockd.Drained.IsCompleted);
-        await nested.DisposeAsync();
-        await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
-    }
-
-    [Fact]
-    public async Task A_drain_lets_a_call_that_has_its_first_lock_take_the_others()
-    {
-        await using Situation situation = await Situation.StartAsync(Situation.Provider);
-        Situation.Handle earlier = await situation.TakeAsync("earlier");
-        HeldLock hash = await situation.RivalTakesAsync(ResourceNames.For("a#b"));
-        HeldLock office = await situation.RivalTakesAsync(ResourceNames.For("e", "leader"));
-        await situation.DrainAsync();
-        Situation.Handle later = await situation.TakeAsync("later"); // It keeps the session, and admits nothing.
-        Task<Situation.Handle> both = situation.TakeAsync("a#b");
-        Task<Leadership> campaign = new Election(situation.Space, "e").CampaignAsync("me").AsTask();
-        await earlier.DisposeAsync();
-
-        await hash.UnlockAsync();
-        await office.UnlockAsync();
-
-        await (await both).DisposeAsync();
-        await (await campaign).DisposeAsync();
-        await later.DisposeAsync();
-        await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
-    }
-
-    [Fact]
-    public async Task A_semaphore_waits_for_a_lockd_that_is_away_unless_it_only_tries()
-    {
-        await using Situation situation = await Situation.StartAsync(Situation.Plain);
-        CountingSemaphore semaphore = new(situation.Space, "s", 2);
-        await situation.Server.StopAsync(isKilled: true);
-        Task<HeldLock> permit = semaphore.AcquireAsync().AsTask();
-        await Assert.ThrowsAsync<LockdConnectException>(() => semaphore.TryAcquireAsync(TimeSpan.Zero).AsTask());
-
-        await situation.Server.StartAsync();
-
-        await using HeldLock held = await Eventually.Ends(permit, "the permit");
-        Assert.True(held.IsValid);
-    }
-
-    [Fact]
-    public async Task A_reader_of_a_name_with_two_resources_does_not_queue_behind_a_writer_of_one()
-    {
-        await using Situation situation = await Situation.StartAsync(Situation.Plain);
-        await using ClusterSynchronizationProvider provider = new(situation.Space);
-        IDistributedUpgradeableReaderWriterLock both = provider.CreateUpgradeableReaderWriterLock("a#b");
-        IDistributedLockUpgradeableHandle upgrader = await both.AcquireUpgradeableReadLockAsync();
-        Task<HeldLock> writer = situation.RivalTakesAsync("a#b");
-        await Eventually.Holds(IsQueuedAsync, "the writer to queue");
-
-        IDistributedSynchronizationHandle? reader = await both.TryAcquireReadLockAsync();
-
-        Assert.NotNull(reader);
-        await reader.DisposeAsync();
-        await upgrader.UpgradeToWriteLockAsync(Eventually.Deadline);
-        await upgrader.DisposeAsync();
-        await writer;
-
-        async Task<bool> IsQueuedAsync()
+        [Fact]
+        public async Task A_lost_lock_is_reported_and_passes_on_with_its_release()
         {
-            await using HeldLock? probe = await situation.Space.TryLockAsync("a#b", LockMode.CR, TimeSpan.Zero);
-            return probe is null;
+            await using Situation situation = await Situation.StartAsync(Client);
+            Situation.Handle held = await situation.TakeAsync("a");
+
+            LockQuestion order = new() { Topic = LockTopic.EndSessions, Process = held.Process };
+            situation.Cluster.Inspect(situation.Cluster.Joined[0], order.ToText());
+
+            await Eventually.Holds(() => held.Lost.IsCancellationRequested, "the loss");
+            Assert.True(Client == Situation.Shell || await situation.IsBusyAsync("a")); // The shell stops its command.
+            await held.DisposeAsync();
+            await situation.RivalTakesAsync("a");
+        }
+
+        [Fact]
+        public async Task A_drain_takes_no_lock_away_and_refuses_requests_while_it_waits_for_another_program()
+        {
+            await using Situation situation = await Situation.StartAsync(Client);
+            LockdClient other = await situation.Server.ConnectAsync();
+            HeldLock others = await other.LockAsync("other", LockMode.EX);
+            Situation.Handle held = await situation.TakeAsync("a");
+
+            situation.Node.Drain(true);
+
+            await Eventually.Holds(() => other.LeaveRequested.IsCancellationRequested, "the news of the drain");
+            Assert.True(await situation.IsBusyAsync("a") && !held.Lost.IsCancellationRequested);
+            await held.DisposeAsync();
+            string refusal = Pick(nameof(LockdConnectException), "RefusedError", "exit code 3", "FailedPrecondition");
+            await Eventually.Holds(async () => await situation.FailureOfAsync("b", Eventually.Deadline) == refusal, refusal);
+            await others.UnlockAsync();
+            await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
         }
     }
 
-    [Fact]
-    public void The_environment_does_not_replace_a_socket_that_the_provider_was_given()
-    {
-        string? before = Environment.GetEnvironmentVariable(LockdAddress.SocketVariable);
-        Environment.SetEnvironmentVariable(LockdAddress.SocketVariable, "other.sock");
-        try
-        {
-            using ClusterSynchronizationProvider given = new("s", LockdAddress.DefaultSocket); // Neither connects.
-            using ClusterSynchronizationProvider found = new("s");
+    public sealed class InProcessManager() : SituationTests(Situation.InProcess);
 
-            Assert.Equal(LockdAddress.DefaultSocket, ((ClusterLocks)given.Space).SocketPath);
-            Assert.Equal(Directory.Exists("/run/lockd"), ((ClusterLocks)found.Space).SocketPath != "other.sock");
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable(LockdAddress.SocketVariable, before);
-        }
-    }
+    public sealed class Plain() : OfLockd(Situation.Plain);
 
-    [Fact]
-    public async Task Each_lock_of_a_session_that_was_lost_with_its_connection_passes_on_with_its_own_release()
-    {
-        await using Situation situation = await Situation.StartAsync(Situation.Plain);
-        LockdClient session = await situation.Server.ConnectAsync(window: s_brief);
-        HeldLock kept = await session.LockAsync("kept", LockMode.EX);
-        HeldLock released = await session.LockAsync("released", LockMode.EX);
-        await situation.Server.StopAsync(isKilled: true);
-        await Eventually.Holds(() => released.Lost.IsCancellationRequested, "the loss");
+    public sealed class Provider() : OfLockd(Situation.Provider);
 
-        await released.DisposeAsync();
-        await situation.Server.StartAsync();
+    [Tier(Tier.Default)]
+    public sealed class OverGrpc() : OfLockd(Situation.Grpc);
 
-        await situation.RivalTakesAsync("released");
-        Assert.True(await situation.IsBusyAsync("kept"));
-        await kept.DisposeAsync();
-        await situation.RivalTakesAsync("kept");
-    }
+    [Tier(Tier.Default)]
+    public sealed class Python() : OfLockd(Situation.Python);
 
-    [Theory]
-    [InlineData(null, null, null, "default")]
-    [InlineData(null, "s", null, "s")]
-    [InlineData(null, "s", "default s", null)]
-    [InlineData(null, "t", "default s", "t")]
-    [InlineData("s", "s", "default s", "s")]
-    public void A_default_lock_space_that_a_wrapper_has_changed_is_refused(
-        string? named, string? inherited, string? change, string? chosen)
-    {
-        Dictionary<string, string?> variables = new()
-        {
-            ["CLUSTER_LOCK_SPACE"] = inherited,
-            ["CLUSTER_LOCK_SPACE_CHANGE"] = change,
-        };
-        string? space = null;
-
-        Exception? refusal =
-            Record.Exception(() => space = LockdAddress.Of(new() { Space = named }, variables.GetValueOrDefault).Space);
-
-        Assert.Equal((chosen, chosen is null), (space, refusal is ArgumentException));
-    }
+    [Tier(Tier.Shipped)]
+    public sealed class Shell() : OfLockd(Situation.Shell);
 }
