@@ -7,8 +7,7 @@ namespace Cluster.Locks.DistributedLock;
 
 /// <summary>
 /// DistributedLock's locks, reader-writer locks and semaphores. None expires: it passes on when its handle is disposed, its
-/// process has ended, or its node is fenced. Names have any length and are case-sensitive, and no lock is reentrant. Share one
-/// provider in a process.
+/// process has ended, or its node is fenced. Names have any length and are case-sensitive, and no lock is reentrant.
 /// </summary>
 /// <remarks>
 /// A lock and the reader-writer lock of the same name are one resource, named by <see cref="ResourceNames.For(string)"/>. Read,

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Cluster.Locks;
 
-/// <summary>Healthy while the lock space grants, degraded while it waits, failed while its manager does not answer.</summary>
+/// <summary>Healthy while the lock space grants, degraded while it waits, failed in a drain or without an answer.</summary>
 internal sealed class ClusterLocksHealthCheck(ILockSpace space) : IHealthCheck
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
@@ -20,6 +20,7 @@ internal sealed class ClusterLocksHealthCheck(ILockSpace space) : IHealthCheck
             return await space.GetStatusAsync(deadline.Token).ConfigureAwait(false) switch
             {
                 { State: Contract.LockSpaceState.Ended } => new(failed, $"{name} has ended: {space.LostReason}"),
+                _ when space.LeaveRequested.IsCancellationRequested => new(failed, $"{name} is closing: this node is drained"),
                 { LeaseHeld: false } => HealthCheckResult.Degraded($"{name} grants nothing: this node holds no lease"),
                 { State: Contract.LockSpaceState.Granting } => HealthCheckResult.Healthy($"{name} grants"),
                 var status => HealthCheckResult.Degraded($"{name} waits for {status.WaitsFor}"),

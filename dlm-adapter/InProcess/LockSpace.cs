@@ -5,7 +5,7 @@ using Cluster.Locks.InProcess.Quick;
 namespace Cluster.Locks.InProcess;
 
 /// <summary>This process's membership in one lock space.</summary>
-public sealed partial class LockSpace : ILockSpace
+public sealed partial class LockSpace : ILockSpace, IDisposable
 {
     private readonly LockSpaceHost _host;
     private readonly MemberNetwork _network;
@@ -106,6 +106,9 @@ public sealed partial class LockSpace : ILockSpace
         await _network.DisposeAsync().ConfigureAwait(false);
         await _notices.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>As <see cref="DisposeAsync"/>, and blocks meanwhile.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     /// <summary>Everything held is lost, and signalled so before this returns.</summary>
     internal void End(string reason) => _host.End(reason);

@@ -13,7 +13,7 @@ namespace Cluster.Locks.Contract;
 /// dies, a value block that it could have written under an unused lock is not valid. A
 /// kept range serves the same range, and with <see cref="LockRequestOptions.Grow"/> any range within it.
 /// </remarks>
-public sealed class LockCache : ILockSpace
+public sealed class LockCache : ILockSpace, IDisposable
 {
     private static readonly TimeSpan RenewTimeout = TimeSpan.FromSeconds(1);
 
@@ -143,6 +143,9 @@ public sealed class LockCache : ILockSpace
         _kept.Close();
         await _space.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>As <see cref="DisposeAsync"/>, and blocks meanwhile.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     private CacheTerms TermsOf(LockRequestOptions? options)
     {

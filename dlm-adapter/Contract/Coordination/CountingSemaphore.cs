@@ -99,6 +99,10 @@ public sealed class CountingSemaphore
             TimeSpan? left = BoundedWaits.Left(timeout, started);
             Task<HeldLock>[] asked =
                 [.. Enumerable.Range(0, Count).Select(at => LockAsync(Permit(at), left, turn, others.Token))];
+
+            // A drain waits for every lock that is held, and must not wait for one who only waits.
+            using CancellationTokenRegistration drain =
+                _space.LeaveRequested.UnsafeRegister(_ => _ = turn.UnlockAsync().AsTask(), null);
             Task<HeldLock> first = await Task.WhenAny(asked).On(Lanes.Callers);
             others.Cancel();
             await ((Task)Task.WhenAll(asked)).EndOn(Lanes.Callers);

@@ -53,6 +53,9 @@ public sealed partial class LockdClient
         await _notices.DisposeAsync().On(Lanes.Callers);
     }
 
+    /// <summary>As <see cref="DisposeAsync"/>, and blocks meanwhile.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
     internal bool IsDisposed => Volatile.Read(ref _disposed) != 0;
 
     /// <summary>The locks that it holds or waits for at this moment.</summary>

@@ -12,7 +12,7 @@ namespace Cluster.Locks.UserSpace.Client;
 /// that was held is lost (<see cref="Lost"/>). Others get it only when its user has disposed the locks or the client, or this
 /// process has ended. There is no way back into a lost session: dispose the client and connect again.
 /// </summary>
-public sealed partial class LockdClient : ILockSpace
+public sealed partial class LockdClient : ILockSpace, IDisposable
 {
     private readonly ResumableConnection _connection;
     private readonly ConcurrentDictionary<ulong, RemoteLock> _locks = new();

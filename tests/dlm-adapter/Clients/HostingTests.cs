@@ -58,11 +58,41 @@ public sealed class HostingTests
         Assert.Equal(HealthStatus.Unhealthy, await HealthOfAsync(services));
     }
 
+    [Fact]
+    public async Task The_check_fails_during_a_drain_that_waits_for_this_program()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Plain);
+        using ServiceProvider services = Build(("Space", "s"), ("SocketPath", situation.Server.Socket));
+        await using HeldLock held = await services.GetRequiredService<ClusterLocks>().LockAsync("a");
+
+        situation.Node.Drain(true);
+        await Eventually.Holds(async () => await HealthOfAsync(services) == HealthStatus.Unhealthy, "a failed check");
+
+        situation.Node.Drain(false);
+        await Eventually.Holds(async () => await HealthOfAsync(services) == HealthStatus.Healthy, "a healthy check");
+    }
+
+    [Theory]
+    [InlineData(Situation.Plain)]
+    [InlineData(Situation.InProcess)]
+    public async Task A_container_disposes_the_lock_space_of_either_manager_synchronously(string client)
+    {
+        await using Situation situation = await Situation.StartAsync(client);
+        ILockSpace space = client == Situation.InProcess ? situation.Space : await situation.Server.ConnectAsync();
+        ServiceProvider services = new ServiceCollection().AddSingleton(_ => space).BuildServiceProvider();
+        await services.GetRequiredService<ILockSpace>().LockAsync("a", LockMode.EX);
+
+        services.Dispose();
+
+        await situation.RivalTakesAsync("a");
+    }
+
     [Theory]
     [InlineData("Spaec", "s", "is no setting")]
     [InlineData("ConnectTimeout", "30", "write a time")]
     [InlineData("ConnectTimeout", "00:00:00", "ConnectTimeout")]
     [InlineData("Space", "", "is empty")]
+    [InlineData("Space", "Orders", "a-z")]
     public void A_bad_setting_fails_the_start(string key, string value, string complaint)
     {
         using ServiceProvider services = Build((key, value));

@@ -4,15 +4,15 @@ using Cluster.Locks.Contract.Coordination;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Threading;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Locks;
 
 /// <summary>
 /// A lock space of this node's lockd, for the whole life of a program. It connects at the first request, and again after a loss
-/// or a drain. Share one in a process. A lock never returns after its own <see cref="HeldLock.Lost"/>: dispose it, and take a
-/// new one. Besides the exceptions of <see cref="ILockSpace"/>, calls throw <see cref="LockdConnectException"/> if lockd can't be
-/// reached in time or refuses a session, and <see cref="ObjectDisposedException"/>.
+/// or a drain. Objects for one lock space share a session. A lock never returns after its own <see cref="HeldLock.Lost"/>:
+/// dispose it, and take a new one. Besides the exceptions of <see cref="ILockSpace"/>, calls throw
+/// <see cref="LockdConnectException"/> if lockd can't be reached in time or refuses a session, and
+/// <see cref="ObjectDisposedException"/>.
 /// </summary>
 public sealed class ClusterLocks : ILockSpace, IDisposable
 {
@@ -20,6 +20,8 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
     public const string TelemetryName = "Cluster.Locks";
 
     private readonly SessionSupply _sessions;
+    private readonly TimeSpan _connectTimeout;
+    private int _isDisposed;
 
     /// <summary>Does not connect yet.</summary>
     /// <param name="options">Null: the defaults.</param>
@@ -34,7 +36,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.ConnectTimeout, TimeSpan.FromDays(1));
         LockdAddress address = LockdAddress.Of(options, Environment.GetEnvironmentVariable);
         (Name, SocketPath) = (address.Space, address.SocketPath);
-        _sessions = new SessionSupply(address, options.ConnectTimeout, logger ?? NullLogger.Instance);
+        (_sessions, _connectTimeout) = (SessionSupply.Join(address, logger), options.ConnectTimeout);
     }
 
     /// <inheritdoc/>
@@ -45,8 +47,8 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
 
     /// <summary>
     /// Signalled when an operator drains this node, which waits for the locks that are held. New requests are served until
-    /// the locks from before the drain are released, and then wait for lockd's return. Once one has reached lockd again, this is
-    /// a new token.
+    /// the locks from before the drain are released, and then wait for lockd's return. When lockd serves again, this is a new
+    /// token.
     /// </summary>
     public CancellationToken LeaveRequested => _sessions.Leave.Token;
 
@@ -91,7 +93,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
     /// Refuses further requests. It takes no lock from its holder, whose work may still run: each stays until it is released or
     /// the process ends.
     /// </summary>
-    public ValueTask DisposeAsync() => _sessions.CloseAsync();
+    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _isDisposed, 1) == 0 ? _sessions.LeaveAsync() : default;
 
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
@@ -101,18 +103,34 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
     {
         long started = Stopwatch.GetTimestamp();
         using Activity? activity = LockTelemetry.BeginRequest(Name, resource, mode);
-        LockdClient? session = null;
         Exception? failure = null;
         try
         {
-            if ((session = _sessions.TryPin(options?.Beside)) is null)
+            ThrowIfDisposed();
+            for (LockdClient? session = _sessions.TryPin(options?.Beside); ; session = null)
             {
-                bool isTry = options is not null && (options.Flags & LockFlags.NoQueue) != 0;
-                session = await _sessions.PinAsync(options?.Timeout, retries: !isTry, cancellation).On(Lanes.Callers);
-                options = options is null ? null : options with { Timeout = BoundedWaits.Left(options.Timeout, started) };
-            }
+                LockRequestOptions? terms = options;
+                if (session is null)
+                {
+                    bool isTry = options is not null && (options.Flags & LockFlags.NoQueue) != 0;
+                    TimeSpan? left = BoundedWaits.Left(options?.Timeout, started);
+                    session = await PinAsync(left, retries: !isTry, cancellation).On(Lanes.Callers);
+                    terms = options is null ? null : options with { Timeout = BoundedWaits.Left(options.Timeout, started) };
+                }
 
-            return await session.LockAsync(resource, mode, options, cancellation).On(Lanes.Callers);
+                try
+                {
+                    return await session.LockAsync(resource, mode, terms, cancellation).On(Lanes.Callers);
+                }
+                catch (LockLostException) when (options?.Beside is null)
+                {
+                    // It goes on like a request that is made now, unless it belongs to a lock that is lost.
+                }
+                finally
+                {
+                    _ = session.UnpinAsync().AsTask();
+                }
+            }
         }
         catch (Exception e)
         {
@@ -121,14 +139,21 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
         }
         finally
         {
-            _ = session?.UnpinAsync().AsTask();
             LockTelemetry.EndRequest(activity, Name, started, failure);
         }
     }
 
+    private Task<LockdClient> PinAsync(TimeSpan? timeout, bool retries, CancellationToken cancellation)
+    {
+        ThrowIfDisposed();
+        return _sessions.PinAsync(timeout < _connectTimeout ? timeout.Value : _connectTimeout, retries, cancellation);
+    }
+
+    private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed) != 0, this);
+
     private async ValueTask<T> UseAsync<T>(Func<LockdClient, ValueTask<T>> ask, TimeSpan? timeout, CancellationToken cancellation)
     {
-        LockdClient session = await _sessions.PinAsync(timeout, retries: false, cancellation).On(Lanes.Callers);
+        LockdClient session = await PinAsync(timeout, retries: false, cancellation).On(Lanes.Callers);
         try
         {
             return await ask(session).On(Lanes.Callers);

@@ -1,3 +1,5 @@
+using Cluster.Locks.UserSpace.Protocol;
+
 namespace Cluster.Locks.UserSpace.Client;
 
 /// <summary>A lockd's socket and one of its lock spaces, and the defaults for both.</summary>
@@ -13,7 +15,7 @@ internal sealed record LockdAddress(string SocketPath, string Space)
 
     /// <param name="options">What the program has chosen.</param>
     /// <param name="environment">Reads a variable.</param>
-    /// <exception cref="ArgumentException">An option is empty, or the default lock space is ambiguous.</exception>
+    /// <exception cref="ArgumentException">An option is empty, or the lock space is invalid or ambiguous.</exception>
     public static LockdAddress Of(ClusterLocksOptions options, Func<string, string?> environment)
     {
         if (options.Space is "" || options.SocketPath is "")
@@ -22,6 +24,11 @@ internal sealed record LockdAddress(string SocketPath, string Space)
         }
 
         string space = options.Space ?? Read(SpaceVariable) ?? DefaultSpace;
+        if (!SpaceNames.IsValid(space))
+        {
+            throw new ArgumentException($"'{space}' is no name of a lock space; use {SpaceNames.Rule}");
+        }
+
         if (options.Space is null && Read(ChangeVariable)?.Split(' ') is [string outer, string inner] && inner == space)
         {
             throw new ArgumentException(

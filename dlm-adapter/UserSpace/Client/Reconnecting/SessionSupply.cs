@@ -3,6 +3,7 @@ using Cluster.Locks.Contract;
 using Cluster.Locks.Contract.Coordination;
 using Cluster.Threading;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Locks.UserSpace.Client;
 
@@ -11,22 +12,43 @@ namespace Cluster.Locks.UserSpace.Client;
 /// for as long as it holds any lock, so overlapping locks in one session would prevent a drain for ever. A replaced session is
 /// never disposed under its holders: it closes with its last release. While the drain waits for a lock from before it
 /// anyway, the draining session serves on, because that lock's holder may need another one to finish.
+/// All users of an address in a process share one supply, so sockets do not grow with objects.
 /// </summary>
-internal sealed partial class SessionSupply(LockdAddress address, TimeSpan connectTimeout, ILogger logger)
+internal sealed partial class SessionSupply
 {
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_drainPause = TimeSpan.FromMilliseconds(500);
+    private static readonly Dictionary<LockdAddress, (SessionSupply Supply, int Users)> s_shared = [];
 
+    private readonly LockdAddress _address;
     private readonly Lock _gate = new();
     private LockdClient? _current;
     private (LockdClient Session, HeldLock[] Earlier)? _draining;
     private Task<LockdConnectException?>? _opening;
+    private ILogger _logger = NullLogger.Instance;
     private bool _isClosed;
+    private bool _awaitsDrain;
+
+    private SessionSupply(LockdAddress address) => _address = address;
 
     /// <summary>Signalled from a drain until the next session is open.</summary>
     public LeaveSignal Leave { get; } = new();
 
     /// <summary>That of the latest session; before the first, lockd's default.</summary>
     public int ValueBlockSize { get; private set; } = 32;
+
+    /// <summary>Counts a further user, who calls <see cref="LeaveAsync"/> once. The latest logger serves all.</summary>
+    public static SessionSupply Join(LockdAddress address, ILogger? logger)
+    {
+        lock (s_shared)
+        {
+            (SessionSupply? supply, int users) = s_shared.GetValueOrDefault(address);
+            supply ??= new SessionSupply(address);
+            supply._logger = logger ?? supply._logger;
+            s_shared[address] = (supply, users + 1);
+            return supply;
+        }
+    }
 
     /// <summary>A session that the caller must unpin; null if none is open.</summary>
     /// <param name="beside">See <see cref="LockRequestOptions.Beside"/>.</param>
@@ -46,14 +68,13 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
     }
 
     /// <summary>Waits for a session, which the caller must unpin.</summary>
-    /// <param name="timeout">The caller's own limit, if it has one.</param>
+    /// <param name="limit">The longest wait.</param>
     /// <param name="retries">Whether to wait for a lockd that is away.</param>
     /// <param name="cancellation">Ends this caller's wait. The attempt goes on for others.</param>
     /// <exception cref="LockdConnectException">There is none in time.</exception>
-    public async Task<LockdClient> PinAsync(TimeSpan? timeout, bool retries, CancellationToken cancellation)
+    public async Task<LockdClient> PinAsync(TimeSpan limit, bool retries, CancellationToken cancellation)
     {
         long started = Stopwatch.GetTimestamp();
-        TimeSpan limit = timeout < connectTimeout ? timeout.Value : connectTimeout;
         LockdConnectException? failure = null;
         while (true)
         {
@@ -65,14 +86,14 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
                     return session;
                 }
 
-                opening = _opening = _opening is { IsCompleted: false } ? _opening : OpenAsync(isRetry: failure is not null);
+                opening = Open(isRetry: failure is not null);
             }
 
             await opening.Within(Lanes.Callers, BoundedWaits.Left(limit, started), cancellation).EndOn(Lanes.Callers);
             cancellation.ThrowIfCancellationRequested();
             if (!opening.IsCompleted)
             {
-                string silence = $"lockd at {address.SocketPath} did not answer in {limit.TotalSeconds:0.#} s; is it stopped?";
+                string silence = $"lockd at {_address.SocketPath} did not answer in {limit.TotalSeconds:0.#} s; is it stopped?";
                 throw new LockdConnectException(failure?.Message ?? silence, failure) { MayRetry = true };
             }
 
@@ -84,8 +105,20 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
         }
     }
 
-    public ValueTask CloseAsync()
+    /// <summary>The last user closes the supply.</summary>
+    public ValueTask LeaveAsync()
     {
+        lock (s_shared)
+        {
+            if (s_shared[_address].Users is > 1 and int users)
+            {
+                s_shared[_address] = (this, users - 1);
+                return default;
+            }
+
+            s_shared.Remove(_address);
+        }
+
         LockdClient? last;
         lock (_gate)
         {
@@ -107,35 +140,73 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
         return session;
     }
 
+    // Under the gate.
+    private Task<LockdConnectException?> Open(bool isRetry) =>
+        _opening = _opening is { IsCompleted: false } ? _opening : OpenAsync(isRetry);
+
     private async Task<LockdConnectException?> OpenAsync(bool isRetry)
     {
         await (isRetry ? Lanes.Library.Pause(s_retryPause) : Lanes.Library.Yield());
+        lock (_gate)
+        {
+            // After a cancelled drain, so that the next one knows all earlier locks.
+            if (_draining is ({ LostReason: null, LeaveRequested.IsCancellationRequested: false } spared, { } earlier)
+                && earlier.Any(each => each.IsValid))
+            {
+                spared.Pin();
+                Adopt(spared);
+                return null;
+            }
+        }
+
         LockdClient session;
         try
         {
-            LockdClientOptions options = new() { Logger = logger };
-            session = await LockdClient.ConnectAsync(address.SocketPath, address.Space, options).On(Lanes.Library);
+            LockdClientOptions options = new() { Logger = _logger };
+            session = await LockdClient.ConnectAsync(_address.SocketPath, _address.Space, options).On(Lanes.Library);
         }
         catch (LockdConnectException e)
         {
             return e;
         }
 
+        Adopt(session);
+        LogConnected(_address.Space, _address.SocketPath);
+        session.Lost.UnsafeRegister(_ => OnLost(session), null);
+        return null;
+    }
+
+    private void Adopt(LockdClient session)
+    {
         lock (_gate)
         {
             (_current, _draining, ValueBlockSize) = (session, null, session.ValueBlockSize);
             Leave.Set(false);
+            session.LeaveRequested.UnsafeRegister(_ => Retire(session), null);
             if (_isClosed)
             {
                 Retire(session);
-                return null;
             }
         }
+    }
 
-        LogConnected(address.Space, address.SocketPath);
-        session.LeaveRequested.UnsafeRegister(_ => Retire(session), null);
-        session.Lost.UnsafeRegister(_ => OnLost(session), null);
-        return null;
+    // A program that stops its work for a drain makes no request, and must still learn that the drain is over.
+    private async Task AwaitDrainAsync()
+    {
+        while (true)
+        {
+            await Lanes.Library.Pause(s_drainPause);
+            lock (_gate)
+            {
+                _awaitsDrain = Leave.IsRequested && !_isClosed;
+                if (!_awaitsDrain)
+                {
+                    return;
+                }
+
+                _ = Open(isRetry: false);
+            }
+        }
     }
 
     private void OnLost(LockdClient session)
@@ -143,8 +214,8 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
         if (!session.IsDisposed)
         {
             Retire(session);
-            LockTelemetry.SessionLost(address.Space);
-            LogLost(address.Space, session.LostReason);
+            LockTelemetry.SessionLost(_address.Space);
+            LogLost(_address.Space, session.LostReason);
         }
     }
 
@@ -157,6 +228,11 @@ internal sealed partial class SessionSupply(LockdAddress address, TimeSpan conne
                 (_current, _draining) = (null, (session, session.ListLocks()));
                 Leave.Set(session.LeaveRequested.IsCancellationRequested);
                 Lanes.Library.Queue(() => _ = session.UnpinAsync().AsTask());
+                if (Leave.IsRequested && !_awaitsDrain)
+                {
+                    _awaitsDrain = true;
+                    _ = AwaitDrainAsync();
+                }
             }
         }
     }

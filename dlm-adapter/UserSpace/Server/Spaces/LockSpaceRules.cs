@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;

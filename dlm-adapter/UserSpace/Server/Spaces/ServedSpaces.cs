@@ -1,6 +1,7 @@
 using System.Collections;
 using Cluster.Client;
 using Cluster.Client.Processes;
+using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Linux;
+using Cluster.Locks.UserSpace.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text.Json;
 using Cluster.Client;
 using Cluster.Locks.Mastering;
+using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;

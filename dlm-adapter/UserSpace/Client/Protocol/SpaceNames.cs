@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Cluster.Locks.UserSpace.Server;
+namespace Cluster.Locks.UserSpace.Protocol;
 
 /// <summary>Names of lock spaces, and patterns for them: a name, or the beginning of one followed by <c>*</c>.</summary>
 internal static class SpaceNames
