@@ -121,7 +121,8 @@ internal sealed class ConditionWatch(SupervisorMutations mutations)
         _unmetSince is not null && service.Definition.Unmanaged != true
         && ServicePlacement.IsAlone(here.List, service, here.Host.Name)
         && ServicePlacement.Candidates(here.List, service)
-            .Exists(node => ServicePlacement.ReportOf(service, node)?.Condition.Offer == _unmetSince);
+            .Select(node => ServicePlacement.ReportOf(service, node)!.Condition)
+            .Any(report => report.Offer == _unmetSince && report.Unusable is null);
 
     /// <summary>An edit keeps the counts of the conditions that it does not change.</summary>
     private void Follow(ServiceDocument service, Surroundings here, bool? presumed)

@@ -5,8 +5,9 @@ namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>
 /// Keeps a service from starting on old knowledge. An operator may have mounted its disk by hand since the nodes last probed it.
-/// So before each start the holder asks, in its report, and every other supervisor probes again and answers in its own. Starts
-/// that follow each other share the answers. A node that is down or suspect is not waited for, and a silent one only briefly.
+/// So before each start the holder probes again and asks, in its report. Every other supervisor probes too and answers in its
+/// own. Starts that follow each other share the answers. A node that is down or suspect is not waited for, and a silent one only
+/// briefly.
 /// </summary>
 internal sealed class CopyInquiry(SupervisorMutations mutations)
 {
@@ -56,8 +57,8 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
     /// <param name="here">This node.</param>
     /// <param name="isStartUnderWay">Whether a start or its checks are under way, during which the answers stay good.</param>
     /// <param name="isActing">Whether an action is under way, behind which a start would have to wait.</param>
-    /// <param name="isWhole">Whether all needed resources run here.</param>
-    public void Advance(ServiceDocument service, Surroundings here, bool isStartUnderWay, bool isActing, bool isWhole)
+    /// <param name="chain">What this node knows of the resources, if anything.</param>
+    public void Advance(ServiceDocument service, Surroundings here, bool isStartUnderWay, bool isActing, ResourceChain? chain)
     {
         _wasDown = service.State != ServiceState.Running
             && (_wasDown || service.State is ServiceState.Failed or ServiceState.Stopped || ServicePlacement.IsNew(service));
@@ -76,9 +77,22 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
 
         if (IsOpen && service.Node == here.Host.Name && asked == _asks)
         {
+            // A start would take over a program that was started here by hand, although that has begun without its disk.
+            bool looks = _askedAt is null;
+            if (Mutants.IsOn(mutations, SupervisorMutations.SkipOwnLook))
+            {
+                looks = false;
+            }
+
+            if (looks)
+            {
+                chain?.LookAgain();
+            }
+
             TimeSpan waited = _now - (_askedAt ??= _now);
-            IsOpen = isActing || here.List.Hosts.Any(
-                host => host.Name != here.Host.Name && waited < TimeoutFor(host, service, hasTime: _wasDown || isWhole));
+            bool hasTime = _wasDown || chain is { IsWhole: true };
+            IsOpen = isActing || chain is { IsStale: true }
+                || here.List.Hosts.Any(host => host.Name != here.Host.Name && waited < TimeoutFor(host, service, hasTime));
             _freshUntil = IsOpen ? _freshUntil : _now + s_fresh;
         }
     }

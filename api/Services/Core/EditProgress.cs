@@ -19,7 +19,7 @@ internal sealed class EditProgress(SupervisorMutations mutations)
 
     public static void Fail(ResourceLink link, string problem, bool isStopping, MonotonicTime now)
     {
-        link.Problem = problem;
+        (link.Problem, link.IsStuck) = (problem, isStopping);
         link.Failures += isStopping ? 0 : 1;
         link.DueAt = isStopping ? now + s_stopRetry : now;
     }

@@ -18,6 +18,12 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     /// <summary>Whether this is a standby that does not meet a condition, such as a mounted cluster file system.</summary>
     public bool LacksCondition { get; set; }
 
+    /// <summary>Whether this is a standby, and all nodes have probed these resources before.</summary>
+    public bool IsKnownStandby { get; set; }
+
+    /// <summary>Whether a former supervisor has reported a copy on this standby.</summary>
+    public bool HadCopy { get; init; }
+
     public int Count => _links.Length;
 
     public bool IsProbed => _links.All(link => link.Mark != Mark.Unknown);
@@ -44,7 +50,8 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     /// Whether such a resource has shown signs of running. A wrong definition can fail to start and to stop on every node, and
     /// must not get them fenced one after the other.
     /// </summary>
-    public bool WarrantsFence => _links.Any(link => link.IsBlocked && (link.HasRun || link.HasHung));
+    public bool WarrantsFence =>
+        _links.Any(link => link is { IsBlocked: true, Role: not ResourceRole.Added } && (link.HasRun || link.HasHung));
 
     /// <summary>Keeps what is known of the former resources, given each one's former index, or -1 for an added one.</summary>
     public ResourceChain Edited(int[] origins)
@@ -59,7 +66,8 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     }
 
     /// <summary>Whether what is not stopped may be a copy that is worth keeping, and not only a probe that can't work.</summary>
-    public bool MayBeAdopted => !IsBlocked && _links.Any(link => link.Mark != Mark.Stopped && !IsExcused(link));
+    public bool MayBeAdopted =>
+        !IsBlocked && _links.Any(link => link.Mark != Mark.Stopped && !IsExcused(link) && !(link.IsUnclear && IsKnownStandby));
 
     public bool IsDegraded => _links.Any(link => link.IsDegraded);
 
@@ -76,11 +84,11 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
 
     /// <summary>The next step towards stopping the resources from <paramref name="keep"/> on; null if they are stopped.</summary>
     /// <param name="keep">How many may run on.</param>
-    /// <param name="withRemoved">False for a restart, which a removed resource must not hold up.</param>
-    public (int Index, ResourceAction Action)? NextStop(int keep, bool withRemoved = true)
+    /// <param name="isRestart">Neither a removed resource nor an added one that does not stop may hold a restart up.</param>
+    public (int Index, ResourceAction Action)? NextStop(int keep, bool isRestart = false)
     {
-        int index = Array.FindLastIndex(
-            _links, link => link.Mark != Mark.Stopped && (withRemoved || link.Role != ResourceRole.Removed));
+        int index = Array.FindLastIndex(_links, link => link.Mark != Mark.Stopped
+            && !(isRestart && link is { Role: ResourceRole.Removed } or { Role: ResourceRole.Added, IsStuck: true }));
         if (index < keep)
         {
             return null;
@@ -101,6 +109,10 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
 
         ResourceLink link = _links[index];
         (link.IsDegraded, link.HasLeftover) = (result.IsDegraded, hasLeftover);
+        bool showsNothing = outcome is not (ResourceOutcome.Success or ResourceOutcome.NotRunning) && !hasLeftover;
+        link.IsUnclear = link.Mark == Mark.Unknown
+            ? showsNothing && outcome != ResourceOutcome.Unusable && inherited is null && !HadCopy
+            : link.IsUnclear && (action == ResourceAction.Stop || (action == ResourceAction.Probe && showsNothing));
         if (action == ResourceAction.Probe && link.Mark == Mark.Stopped)
         {
             // An error shows no copy where none was known, and one sick standby must not keep the service down.
@@ -161,6 +173,28 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         link.HasHung |= outcome == ResourceOutcome.TimedOut;
         link.WasRefused = action == ResourceAction.Start && outcome == ResourceOutcome.Unusable;
         return !isRunning;
+    }
+
+    /// <summary>
+    /// Takes a resource for stopped after its stop has failed too, if no supervisor can have started it here and nothing shows a
+    /// copy. As in a look, a broken program on a standby or in an edit must not keep the service down.
+    /// </summary>
+    /// <param name="link">The resource.</param>
+    /// <param name="keepsTrying">Whether nothing waits for the stop.</param>
+    public bool TryDismiss(ResourceLink link, bool keepsTrying)
+    {
+        bool isDismissed = link.IsUnclear && (IsKnownStandby || link.IsNew) && !keepsTrying;
+        if (Mutants.IsOn(mutations, SupervisorMutations.BlockOnBrokenStandby))
+        {
+            isDismissed = false;
+        }
+
+        if (isDismissed)
+        {
+            (link.Mark, link.IsBlocked, link.IsStuck) = (Mark.Stopped, false, false);
+        }
+
+        return isDismissed;
     }
 
     private bool IsExcused(ResourceLink link) => link.HasOnlyErred && (link.LacksPrerequisite || LacksCondition);
@@ -224,6 +258,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         {
             (link.Mark, link.IsBlocked) = (Mark.Stopped, false);
             (link.HasRun, link.HasHung, link.WasRefused) = (false, false, false);
+            (link.IsUnclear, link.IsStuck) = (false, false);
         }
 
         return !hasPassed;

@@ -40,6 +40,18 @@ internal sealed class ResourceLink
     /// <summary>Its last probe has shown that this node could not start it.</summary>
     public bool IsUnusable { get; set; }
 
+    /// <summary>Every probe has failed or timed out without a sign of a copy, and it was not started.</summary>
+    public bool IsUnclear { get; set; }
+
+    /// <summary>It counts as stopped, and this node could not start it.</summary>
+    public bool IsUnfit => Mark == ResourceMark.Stopped && (IsUnusable || IsUnclear);
+
+    /// <summary>It counts as running although it has passed no check, because that may need a later resource.</summary>
+    public bool IsPresumed { get; set; }
+
+    /// <summary>It was added or removed, and a try to stop it has failed.</summary>
+    public bool IsStuck { get; set; }
+
     /// <summary>It has run on the holder, or was free to start there. So its start need not wait for a dead node.</summary>
     public bool IsVetted { get; set; }
 

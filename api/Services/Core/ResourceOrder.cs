@@ -27,6 +27,9 @@ public sealed record ResourceOrder(string Service, ResourceSpec Resource, Resour
     /// <summary>Whether it probes a resource again that is known as stopped. Only a sign of a copy then counts.</summary>
     public bool IsLook { get; init; }
 
+    /// <summary>Whether it is the holder's first probe, which takes over from a former supervisor or an operator.</summary>
+    public bool IsTakeover { get; init; }
+
     /// <summary>This node's name in the cluster; null if it is not known.</summary>
     public string? Node { get; init; }
 }

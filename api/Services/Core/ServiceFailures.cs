@@ -103,12 +103,11 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
         _wellSince = isWell ? _wellSince ?? _now : null;
         bool isNeeded = isWell && meetsConditions
             && ServicePlacement.ReportOf(service, service.Node!)?.Condition.UnmetSince is not null;
-        if ((_now - _wellSince > s_forgottenAfter && spec.Failback != true)
-            || (_now - _wellSince > s_outageOverAfter && spec.Retry != false && (_hasSeenOutage || isNeeded)))
-        {
-            (FailedRound, Restarts) = (0, 0);
-        }
+        ForgiveIf((_now - _wellSince > s_forgottenAfter && spec.Failback != true)
+            || (_now - _wellSince > s_outageOverAfter && spec.Retry != false && (_hasSeenOutage || isNeeded)));
     }
+
+    public void ForgiveIf(bool isForgiven) => (FailedRound, Restarts) = isForgiven ? (0, 0) : (FailedRound, Restarts);
 
     /// <summary>On a node that does not hold the service: decides whether a try is due.</summary>
     public void ConsiderTry(ServiceDocument service, bool isAble)
@@ -132,11 +131,7 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
     /// <summary>On the holder: ends a try that has succeeded, or that a new round has made an ordinary start.</summary>
     public void FollowTry(bool hasPassedChecks)
     {
-        if (IsTrying && !_hasTryFailed && hasPassedChecks)
-        {
-            (FailedRound, Restarts) = (0, 0);
-        }
-
+        ForgiveIf(IsTrying && !_hasTryFailed && hasPassedChecks);
         IsTrying &= FailedRound == _round;
     }
 

@@ -47,7 +47,7 @@ public static class ServicePlacement
     /// <summary>The condition, program or carrier that a node lacks, to follow the node's name; null if there is none.</summary>
     public static string? Lack(ServiceCondition condition) =>
         condition.Unmet is { } names ? $"does not meet the condition {names}"
-        : condition.Unusable is { } resource ? $"lacks the program, unit or secret of {resource}"
+        : condition.Unusable is { } resource ? $"lacks a working program, unit, disk or secret for {resource}"
         : condition.NoCarrier == true ? "has no carrier for the address"
         : null;
 

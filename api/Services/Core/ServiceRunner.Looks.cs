@@ -1,12 +1,39 @@
 using Cluster.Api.Contract;
+using Cluster.Consensus;
 
 namespace Cluster.Api.Planning.Supervision;
 
 /// <content>This node's part in a <see cref="CopyInquiry"/>, which every start follows.</content>
 internal sealed partial class ServiceRunner
 {
+    private static readonly TimeSpan s_standbyLook = TimeSpan.FromMinutes(1);
+
+    private MonotonicTime _lookedAt = MonotonicTime.DistantPast;
+
     private bool IsStartUnderWay => Conditions.IsClearing || _action is { Order.Action: ResourceAction.Start }
         || _chain?.Links.Any(link => link.Mark == ResourceMark.Started) == true;
+
+    /// <summary>
+    /// Without a question, a standby looks for what it lacks, and now and then at all of a running service: a program may have
+    /// been started or uninstalled there. A service that is down is left alone, because an operator may be at work on it.
+    /// </summary>
+    private void ScheduleLooks(ResourceChain chain, ServiceDocument service, Surroundings here, bool probesAgain)
+    {
+        bool standsBy = service.State == ServiceState.Running && chain is { IsKnownStandby: true, IsProbed: true };
+        _lookedAt = standsBy ? _lookedAt : here.Now;
+        if (probesAgain && here is { HasRules: true, WithoutLease: null } && here.Now > _lookedAt + s_standbyLook
+            && ServicePlacement.Allows(service, here.Host.Name))
+        {
+            _lookedAt = here.Now;
+            chain.LookAgain();
+        }
+
+        bool mayLook = service.Node != here.Host.Name || Inquiry.IsOpen;
+        foreach (ResourceLink link in chain.Links)
+        {
+            link.IsStale = mayLook && (link.IsStale || (probesAgain && link.IsUnfit));
+        }
+    }
 
     /// <summary>Nothing probes an unmanaged service, and a supervisor that has gone can't be asked. So it looks now.</summary>
     private void LookBeforeLeaving(ServiceDocument service, Surroundings here)

@@ -77,8 +77,9 @@ internal sealed partial class ServiceRunner
         }
     }
 
-    private ResourceChain NextChain(ServiceDocument service, ServiceCondition? reported, bool holds)
+    private ResourceChain NextChain(ServiceDocument service, ServiceCondition? reported, string node)
     {
+        bool holds = service.Node == node;
         ServiceDefinition definition = service.Definition;
         (IReadOnlyList<ResourceSpec> former, IReadOnlyList<ResourceSpec> formerRemoved) = (_resources, _removed);
         (_resources, _removed) = (definition.Spec.Resources!, holds ? ServiceEdits.Unstopped(service) : []);
@@ -101,7 +102,10 @@ internal sealed partial class ServiceRunner
                 ? ServicePhase.Blocked
             : reported.Phase;
         (_origin, _stopAt) = (CopyOrigin.Found, MonotonicTime.DistantPast);
-        return new ResourceChain(_resources.Count + _removed.Count, holds ? phase : null, mutations);
+        return new ResourceChain(_resources.Count + _removed.Count, holds ? phase : null, mutations)
+        {
+            HadCopy = ServicePlacement.ReportOf(service, node) is { Current: true, Condition.Phase: not ServicePhase.Stopped },
+        };
     }
 
     /// <summary>Notes when a restart has stopped everything, and when a new revision no longer waits for other nodes.</summary>

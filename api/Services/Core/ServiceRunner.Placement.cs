@@ -15,6 +15,10 @@ internal sealed partial class ServiceRunner
     /// <summary>Whether this node does not hold the service, and leaves alone what it has found of it.</summary>
     public bool IsSparing { get; private set; }
 
+    /// <summary>Whether the holder has not taken the service back from an operator yet, and may give way to a copy.</summary>
+    private static bool IsHandedBack(ServiceDocument service) =>
+        ServiceEdits.ReportOfHolder(service) is { Unmanaged: true } or { Empty: true };
+
     private StopReason ReasonToStop(ResourceChain chain, ServiceDocument service, Surroundings here)
     {
         bool holds = service.Node == here.Host.Name;
@@ -68,8 +72,7 @@ internal sealed partial class ServiceRunner
             isUnderRepair = false;
         }
 
-        bool mayInherit = reason == StopReason.HeldElsewhere
-            && ServicePlacement.ReportOf(service, service.Node!)?.Condition is { Unmanaged: true } or { Empty: true };
+        bool mayInherit = reason == StopReason.HeldElsewhere && IsHandedBack(service);
         return IsLeftAlone(service, here)
             || (here.HasRules && chain.HasCopy && !MustStopAll(here) && (isUnderRepair || mayInherit));
     }

@@ -19,7 +19,7 @@ internal sealed partial class ServiceRunner
     {
         bool needsNothing = order.Earlier.All(each => SharedResources.AddressOf(each) is not null);
         bool mayBeOnDisk = order.Resource.Start is not null && order.Earlier.Any(ServiceEdits.IsStorage);
-        return result.IsUnknownUnit
+        return result.IsMissing
             || (result.Outcome == ResourceOutcome.Unusable && (result.WasCalled ? needsNothing : !mayBeOnDisk));
     }
 
@@ -56,6 +56,7 @@ internal sealed partial class ServiceRunner
             IsForeign = service.Node != here.Host.Name && !ServicePlacement.Allows(service, here.Host.Name),
             IsAdded = chain.Links[step.Index] is { Role: ResourceRole.Added } or { IsNew: true },
             IsLook = chain.Links[step.Index].IsStale,
+            IsTakeover = service.Node == here.Host.Name && chain.Links[step.Index].Mark == ResourceMark.Unknown,
         };
         _action = (step.Index, order, isEdit);
         effects.Orders.Add(order);
@@ -84,7 +85,7 @@ internal sealed partial class ServiceRunner
                         chain, here.Now, link => MayAdd(link, service, here) && MayStart(chain, service, here, effects))
                     ?? NextRepair(chain, service, here, effects)
                     ?? NextCheck(chain, service, here);
-                isEdit = step is { } next && IsEdit(chain, next);
+                isEdit = step is { } next && chain.Links[next.Index].Role != ResourceRole.Needed;
             }
             else
             {
@@ -97,15 +98,6 @@ internal sealed partial class ServiceRunner
             Order(chosen, isEdit, chain, service, here, effects);
         }
     }
-
-    /// <summary>An added resource that is stopped for the restart of an earlier one is stopped like any other.</summary>
-    private static bool IsEdit(ResourceChain chain, (int Index, ResourceAction Action) step) =>
-        chain.Links[step.Index].Role switch
-        {
-            ResourceRole.Removed => true,
-            ResourceRole.Added => step.Index < chain.Healthy || step.Action == ResourceAction.Check,
-            _ => false,
-        };
 
     /// <summary>The next step towards running all needed resources; null if they run, or if it has to wait.</summary>
     private (int Index, ResourceAction Action)? NextRepair(
@@ -122,7 +114,7 @@ internal sealed partial class ServiceRunner
             return here.Now >= started.DueAt ? (index, ResourceAction.Check) : null;
         }
 
-        if (chain.NextStop(index, withRemoved: false) is { } stop)
+        if (chain.NextStop(index, isRestart: true) is { } stop)
         {
             return stop;
         }
@@ -227,7 +219,7 @@ internal sealed partial class ServiceRunner
         }
 
         bool isRegular = action == ResourceAction.Check && wasRunning;
-        if (isEdit && !isRegular)
+        if ((isEdit && !isRegular) || order.IsLook)
         {
             return;
         }

@@ -80,7 +80,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
             && here.List.Services.Any(other => other.Node == here.Host.Name && other.Name != service.Name);
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
         _failures.Follow(service.Definition, reported, here.Now);
-        Inquiry.Advance(service, here, IsStartUnderWay, IsActing, isWhole: _chain is { IsWhole: true });
+        Inquiry.Advance(service, here, IsStartUnderWay, IsActing, _chain);
         Conditions.Advance(service, here, effects);
         _failures.Forgive(service, Conditions.MeetsAll);
         _stopTimer.Advance(here.Now);
@@ -110,7 +110,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
                 return;
             }
 
-            _chain = NextChain(service, reported, holds);
+            _chain = NextChain(service, reported, here.Host.Name);
             (_revision, _nextCheck) = (service.Definition.Revision, 0);
             if (!holds || _claim == ClaimState.None)
             {
@@ -120,6 +120,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 
         ResourceChain chain = _chain;
         chain.LacksCondition = !holds && Conditions.BarsStart;
+        chain.IsKnownStandby = !holds && !ServicePlacement.IsNew(service);
         _edits.Follow(service, chain, reported, here.Now);
         if (holds)
         {
@@ -127,16 +128,13 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         }
         else
         {
+            _failures.ForgiveIf(chain.IsWhole && IsHandedBack(service));
             _failures.ConsiderTry(service, isAble: (chain.IsStopped || (IsSparing && chain.IsWhole)) && !here.HasOlderDaemon);
             Inquiry.Answer(chain, isActing: _action is not null);
             _origin = IsIdle ? CopyOrigin.Found : _origin;
         }
 
-        foreach (ResourceLink link in chain.Links)
-        {
-            link.IsStale = !holds && (link.IsStale || (probesAgain && link is { IsUnusable: true, Mark: ResourceMark.Stopped }));
-        }
-
+        ScheduleLooks(chain, service, here, probesAgain);
         FollowOrders(chain, service, here);
         StopReason reason = ReasonToStop(chain, service, here);
         bool isWanted = reason == StopReason.None;
@@ -182,21 +180,20 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         bool isStranger = !chain.IsProbed && service.Node != here.Host.Name && !ServicePlacement.Allows(service, here.Host.Name);
 
         // What this supervisor can't call, a former one may have started.
-        bool isBlind = !chain.IsProbed && service.Node == here.Host.Name && !result.WasCalled;
+        ResourceLink link = chain.Links[action.Index];
+        bool isBlind = !chain.IsProbed && service.Node == here.Host.Name && !result.WasCalled && !link.IsNew;
         ResourceOutcome outcome = isBlind ? ResourceOutcome.Failed
             : isStranger && result is { Outcome: not ResourceOutcome.Success, Leftover: null } ? ResourceOutcome.NotRunning
             : result.Outcome;
-        ResourceLink link = chain.Links[action.Index];
         bool wasRunning = link.Mark == ResourceMark.Running;
         StopSetback? setback = isStopping && !action.IsEdit ? _stopTimer.Take(action.Order.Action, result) : null;
         bool hasTimeLeft = isStopping ? setback is null or StopSetback.HasTimeLeft
             : link.Mark == ResourceMark.Started && here.Now < link.ConfirmBy;
-        if (!isStopping && !hasTimeLeft && result.WasCalled && MayNeedLater(chain, action.Index, action.Order.Resource))
-        {
-            outcome = ResourceOutcome.Success;
-        }
-
-        bool hasFailed = chain.Take(action.Index, action.Order.Action, result with { Outcome = outcome }, hasTimeLeft);
+        link.IsPresumed = outcome != ResourceOutcome.Success && !isStopping && !hasTimeLeft && result.WasCalled
+            && MayNeedLater(chain, action.Index, action.Order.Resource);
+        outcome = link.IsPresumed ? ResourceOutcome.Success : outcome;
+        bool hasFailed = chain.Take(action.Index, action.Order.Action, result with { Outcome = outcome }, hasTimeLeft)
+            && !chain.TryDismiss(link, keepsTrying: action.IsEdit && link.Role == ResourceRole.Added);
         if (action.Order.Action == ResourceAction.Probe)
         {
             (_probedAt, link.IsUnusable) = (here.Now, !action.Order.IsForeign && ShowsUnusable(action.Order, result));
@@ -271,7 +268,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         ServicePhase phase = chain.IsBlocked ? ServicePhase.Blocked
             : !keeps ? (IsIdle ? ServicePhase.Stopped : ServicePhase.Found)
             : !isWanted ? ServicePhase.Stopping
-            : chain.IsWhole && !OwesRestart(service) ? ServicePhase.Running
+            : chain.IsWhole && !OwesRestart(service) && !chain.Links.Any(link => link.IsPresumed) ? ServicePhase.Running
             : ServicePhase.Starting;
         if (phase != _loggedPhase)
         {
@@ -307,7 +304,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
                 Unmanaged = keeps && reason == StopReason.Unmanaged ? true : null,
                 Spared = IsSparing && !keeps && chain.MayBeAdopted ? true : null,
                 Empty = holds && keeps && IsEmptyHolder(chain, here) ? true : null,
-                Unusable = keeps ? null : service.Definition.Spec.Resources!.Where((_, at) => chain.Links[at].IsUnusable)
+                Unusable = keeps ? null : service.Definition.Spec.Resources!.Where((_, at) => chain.Links[at].IsUnfit)
                     .FirstOrDefault()?.Name,
             };
             if (Mutants.IsOn(mutations, SupervisorMutations.ForgetSparedCopy) && here.IsLeaving)

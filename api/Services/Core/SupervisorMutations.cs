@@ -45,4 +45,6 @@ public enum SupervisorMutations : long
     RestartOnOldKnowledge = 1L << 51,
     ProbeSilently = 1L << 52,
     LeaveWithoutLook = 1L << 53,
+    SkipOwnLook = 1L << 54,
+    BlockOnBrokenStandby = 1L << 55,
 }

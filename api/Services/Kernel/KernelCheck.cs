@@ -35,6 +35,13 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
         && FootprintOf(disk, order.IsForeign) is not null
         && await FindAsync(order with { Resource = disk, Earlier = [] }).ConfigureAwait(false) is null;
 
+    /// <summary>Whether a file system's disk is absent, and no earlier resource could attach or activate it.</summary>
+    public bool LacksDisk(ResourceOrder order) =>
+        IsMount(order.Resource) && !order.IsForeign
+        && order.Earlier.All(earlier => IsMount(earlier) || SharedResources.AddressOf(earlier) is not null)
+        && order.Resource.Parameters?.GetValueOrDefault("device") is { } name
+        && MountedDevice.IsAbsent(name, programs);
+
     /// <summary>What is left of a resource; null if nothing is, or if the kernel knows nothing of its kind.</summary>
     public Task<string?> FindAsync(ResourceOrder order) => RunAsync(order, s_moment, removes: false);
 

@@ -19,6 +19,11 @@ internal sealed partial record MountedDevice(string Path, uint Major, uint Minor
     /// <summary>Whether a name means the same disk on every machine. A UUID does not: a disk's clone has it too.</summary>
     public static bool IsWorldwide(string name) => WorldwideName().IsMatch(name);
 
+    /// <summary>Whether a name can only mean a disk, and this node has none of that name.</summary>
+    public static bool IsAbsent(string name, ResourcePrograms programs) => name.StartsWith("/dev/", StringComparison.Ordinal)
+        ? StatusOf(name) is null
+        : Tag().IsMatch(name) && Named(name, programs) is null;
+
     /// <summary>Finds it by any name that mount(8) takes; null if this node lacks it, as it does an inactive volume.</summary>
     public static MountedDevice? Named(string name, ResourcePrograms programs)
     {

@@ -26,8 +26,12 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     /// </summary>
     private const string Gate = "read -r _ && exec \"$@\" </dev/null >>\"$0\" 2>&1";
 
+    private static readonly string[] s_unloaded =
+        ["LoadState=not-found", "LoadState=masked", "LoadState=bad-setting", "LoadState=error"];
+
     private static readonly FileLimit s_output = new("an action's output", 4 << 20);
     private static readonly TimeSpan s_moment = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_resetTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<string, Dictionary<string, string>> _lastSecrets = new();
     private readonly ConcurrentDictionary<string, bool> _degraded = new();
@@ -83,6 +87,11 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             {
                 KernelCheck.PrepareStop(order.Resource);
             }
+            else if (order is { Action: ResourceAction.Start, Resource.Unit: { } unit })
+            {
+                // Earlier failures may have used up the unit's start limit. The service has its own limits.
+                await programs.OutputOfAsync(command[0], ["reset-failed", "--", unit], s_resetTimeout).ConfigureAwait(false);
+            }
 
             Dictionary<string, string> secrets = SecretsOf(order);
             ResourceResult result = await _mounts
@@ -101,12 +110,16 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                 await _kernel.ClearAsync(order, deadline - BootTime.Now).ConfigureAwait(false);
             }
 
-            // A failed probe may be excused by the absence of an earlier resource, and a failed look shows no copy.
+            // A failed probe may be excused by the absence of an earlier resource, and on a standby it may show no copy.
             bool seemsStopped = result.Outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable
                 || (result.Outcome == ResourceOutcome.Failed && order.Earlier.Count > 0)
-                || (order.IsLook && result.Outcome != ResourceOutcome.Success);
+                || ((order.IsLook || order.IsStandby || order.IsAdded) && result.Outcome != ResourceOutcome.Success);
             return order.Action == ResourceAction.Probe && seemsStopped && result.Leftover is null
-                ? result with { Leftover = await _kernel.FindAsync(order).ConfigureAwait(false) }
+                ? result with
+                {
+                    Leftover = await _kernel.FindAsync(order).ConfigureAwait(false),
+                    IsMissing = result.IsMissing || (order.IsStandby && _kernel.LacksDisk(order)),
+                }
                 : result;
         }
         catch (FenceConfigurationException error)
@@ -119,14 +132,17 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
     }
 
-    /// <summary>A check of a pending unit passes, so that it holds up no move. A probe must wait for the outcome.</summary>
+    /// <summary>
+    /// A pending unit passes its check, so that it holds up no move, and is taken over, so that a long start is not killed. Any
+    /// other probe must wait for the outcome.
+    /// </summary>
     private async Task<ResourceResult> CallAsync(
         ResourceOrder order, string[] command, Dictionary<string, string> secrets, ActionRecord record)
     {
         while (true)
         {
             ResourceResult? result = await CallOnceAsync(order, command, secrets, record).ConfigureAwait(false);
-            if (result is not null || order.Action == ResourceAction.Check)
+            if (result is not null || order.Action == ResourceAction.Check || order.IsTakeover)
             {
                 return result ?? new ResourceResult(ResourceOutcome.Success) { IsUnsteady = true };
             }
@@ -206,7 +222,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         {
             IsDegraded = isDegraded,
             IsUnsteady = _restarting.HasJustRestarted(order),
-            IsUnknownUnit = order.Resource.Unit is not null && lines.Contains("LoadState=not-found"),
+            IsMissing = order.Resource.Unit is not null && lines.Intersect(s_unloaded).Any(),
         };
     }
 

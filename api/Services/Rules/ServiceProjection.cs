@@ -172,7 +172,10 @@ public static class ServiceProjection
             return (ServiceState.Pending, $"{silent} {ServicePlacement.NotChecked}");
         }
 
-        if (ServicePlacement.Objections(list, service).Any(each => each.Text is null))
+        // A node that returns does not end an operator's work on a part of the failed service.
+        bool isUnderRepair = !ServicePlacement.IsNew(service)
+            && service.Reports.Any(report => ServicePlacement.IsSparedOn(service, report.Node));
+        if (!isUnderRepair && ServicePlacement.Objections(list, service).Any(each => each.Text is null))
         {
             return (ServiceState.Pending, copy);
         }

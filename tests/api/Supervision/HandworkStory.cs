@@ -22,7 +22,7 @@ internal sealed class HandworkStory(int seed, SupervisorMutations mutations)
         Action[] stories =
         [
             RepairsDisk, FailsOverBesideSilentNode, LosesMount, StartLies, AddsWhatFails, Removes, EditsBesideDeadNode,
-            RestartsDaemons, HandsBackRepaired, HandsBackElsewhere, DrainsBothHomes,
+            RestartsDaemons, HandsBackRepaired, HandsBackElsewhere, DrainsBothHomes, StartsOnSuccessor, BreaksStandby,
         ];
         stories[seed % stories.Length]();
         return _world.Violations;
@@ -178,6 +178,27 @@ internal sealed class HandworkStory(int seed, SupervisorMutations mutations)
         Require(N3.RunsAny || N3.Extras.Count > 0, "stalls: the spare runs neither");
         Array.ForEach(_world.Machines, machine => _world.Drain(machine, isOn: false));
         Require(_world.Until(() => _world.IsRunning && _world.Www.State == ServiceState.Running), "stalls: one stays down");
+    }
+
+    private void StartsOnSuccessor()
+    {
+        Begin(s_policies with { Prefer = ["n1", "n3"] });
+        _world.StartDaemonByHand(N3);
+        N1.PowerOff();
+        Require(_world.Until(() => _world.IsRunning && _world.Holder == N3), "stalls: a copy holds up the failover");
+        Require(_world.Actions.FirstOrDefault() == "n3 stop db", "stale start: below a daemon that was started by hand");
+    }
+
+    private void BreaksStandby()
+    {
+        Begin(s_policies);
+        (N3.IsBroken, N3.CheckNeedsMs) = (Next(2) == 0, Next(2) * 60_000);
+        _world.Kill(N3, Next(3000));
+        _world.Run(Next(20_000));
+        N1.Runs[Next(2)] = false;
+        Require(_world.Until(() => _world.IsRunning), "left down: for a standby whose programs fail");
+        N1.PowerOff();
+        Require(_world.Until(() => _world.IsRunning && _world.Holder != N1), "left down: no failover beside such a standby");
     }
 
     private void LeaveAlone()

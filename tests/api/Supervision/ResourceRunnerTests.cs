@@ -220,6 +220,29 @@ public sealed class ResourceRunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task The_holder_takes_over_a_unit_that_is_still_starting()
+    {
+        _root.Script("systemctl", "#!/bin/sh\necho ActiveState=activating\n");
+        var probe = new ResourceOrder("web", s_unit with { CheckTimeoutMs = 2500 }, ResourceAction.Probe, 0);
+
+        ResourceResult result = await new ResourceRunner(Local, _root.Path, _log).RunAsync(probe with { IsTakeover = true });
+
+        Assert.Equal(ResourceOutcome.Success, result.Outcome);
+    }
+
+    [Theory]
+    [InlineData("loaded", false)]
+    [InlineData("not-found", true)]
+    [InlineData("masked", true)]
+    [InlineData("bad-setting", true)]
+    public async Task A_unit_that_systemd_has_not_loaded_is_missing(string state, bool isMissing)
+    {
+        _root.Script("systemctl", $"#!/bin/sh\nprintf '%s\\n' ActiveState=inactive LoadState={state}\n");
+
+        Assert.Equal(isMissing, (await RunAsync(s_unit, ResourceAction.Probe)).IsMissing);
+    }
+
+    [Fact]
     public async Task The_stop_of_a_unit_that_is_uninstalled_succeeds()
     {
         _root.Script("systemctl", "#!/bin/sh\n[ $1 = show ] || exit 5\necho ActiveState=inactive\n");

@@ -48,6 +48,8 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.RestartOnOldKnowledge] = "stale start",
         [SupervisorMutations.ProbeSilently] = "stale start",
         [SupervisorMutations.LeaveWithoutLook] = "stale start",
+        [SupervisorMutations.SkipOwnLook] = "stale start",
+        [SupervisorMutations.BlockOnBrokenStandby] = "left down",
     };
 
     public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];

@@ -20,6 +20,12 @@ internal sealed partial class ServiceWorld
     /// <summary>systemd restarts the resource <c>exporter</c> between any two checks.</summary>
     public bool ExporterCrashes { get; set; }
 
+    /// <summary>The check of the resource <c>exporter</c> fails with an error, whether it runs or not.</summary>
+    public bool ExporterErrs { get; set; }
+
+    /// <summary>The program of the resource <c>exporter</c> does not exist.</summary>
+    public bool ExporterIsMissing { get; set; }
+
     public ServiceDocument Www => View.Services[1];
 
     /// <summary>Starts the first resource by hand, as one mounts a disk, or all of them.</summary>
@@ -120,9 +126,16 @@ internal sealed partial class ServiceWorld
     private ResourceOutcome ActOnExtra(ServiceMachine machine, ResourceOrder order)
     {
         string name = order.Resource.Name!;
+        if (ExporterIsMissing)
+        {
+            return ResourceOutcome.Unusable;
+        }
+
         if (order.Action is ResourceAction.Probe or ResourceAction.Check)
         {
-            return machine.Extras.Contains(name) ? ResourceOutcome.Success : ResourceOutcome.NotRunning;
+            return ExporterErrs ? ResourceOutcome.Failed
+                : machine.Extras.Contains(name) ? ResourceOutcome.Success
+                : ResourceOutcome.NotRunning;
         }
 
         bool isStart = order.Action == ResourceAction.Start;

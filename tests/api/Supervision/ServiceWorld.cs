@@ -270,7 +270,8 @@ internal sealed partial class ServiceWorld
             int resource = Array.IndexOf(s_names, order.Resource.Name);
             if (resource < 0)
             {
-                core.Finished(order.Service, new ResourceResult(ActOnExtra(machine, order)) { IsUnsteady = ExporterCrashes });
+                var result = new ResourceResult(ActOnExtra(machine, order), WasCalled: !ExporterIsMissing);
+                core.Finished(order.Service, result with { IsUnsteady = ExporterCrashes });
                 return;
             }
 

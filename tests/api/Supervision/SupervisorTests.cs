@@ -367,14 +367,15 @@ public sealed partial class SupervisorTests
         _world.Kill(N1, 100);
         _world.Run(30_000);
         ServiceMachine n2 = _world.Machines[1];
-        n2.IsBroken = N1.StopFails = true;
+        _world.StartByHand(n2);
+        n2.StopFails = N1.StopFails = true;
         _world.Kill(n2, 100);
         _world.Run(5000);
 
         _world.Drain(N1, isOn: true);
         _world.Run(30_000);
         Assert.Empty(_world.Fenced);
-        n2.IsBroken = false;
+        n2.StopFails = false;
         _world.Run(30_000);
 
         AssertRunsOn("n3");

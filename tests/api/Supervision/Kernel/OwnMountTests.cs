@@ -33,6 +33,21 @@ public sealed class OwnMountTests
     });
 
     [Fact]
+    public Task A_standby_lacks_a_disk_that_is_absent_unless_an_earlier_resource_may_bring_it() => RunAsync(async () =>
+    {
+        Shell("spare; mkdir -p data");
+        ResourceOrder absent = Mount("device=/dev/inactive/volume") with { IsStandby = true };
+
+        Assert.True(await IsMissingAsync(absent));
+        Assert.False(await IsMissingAsync(absent with { Earlier = [Agent("LVM-activate").Resource] }));
+        Assert.False(await IsMissingAsync(Mount("device=/run/spare") with { IsStandby = true }));
+        Assert.False(await IsMissingAsync(Mount("device=share", "fstype=virtiofs") with { IsStandby = true }));
+
+        static async Task<bool> IsMissingAsync(ResourceOrder order) =>
+            (await ExpectAsync(order, ResourceOutcome.NotRunning)).IsMissing;
+    });
+
+    [Fact]
     public Task A_mount_stays_the_resources_own_when_its_name_is_lost_or_passes_to_another_disk() => RunAsync(async () =>
     {
         // No supervisor has seen this mount yet, as after an upgrade.

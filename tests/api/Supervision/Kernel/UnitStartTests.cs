@@ -40,6 +40,20 @@ public sealed class UnitStartTests
     });
 
     [Fact]
+    public Task A_unit_starts_although_earlier_failures_have_used_up_its_start_limit() => RunAsync(async () =>
+    {
+        Shell("""
+            unit app.service StartLimitIntervalSec=1h StartLimitBurst=1 [Service] Type=oneshot 'ExecStart=test -e /run/fixed'
+            manager
+            not systemctl start app
+            touch fixed
+            """);
+        ResourceOrder start = OrderFor(new ResourceSpec { Unit = "app" }) with { Action = ResourceAction.Start };
+
+        await ExpectAsync(start, ResourceOutcome.Success);
+    });
+
+    [Fact]
     public Task A_unit_is_refused_if_anything_starts_it_at_boot_or_on_demand() => RunAsync(async () =>
     {
         Shell("""

@@ -1,0 +1,189 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Server.Cluster;
+
+namespace Cluster.Api.Planning.Tests;
+
+/// <content>Standbys and added resources that change or break while the service runs.</content>
+public sealed partial class SupervisorTests
+{
+    [Fact]
+    public void A_node_looks_at_itself_before_it_starts_the_service()
+    {
+        Begin(new ServiceSpec { Prefer = ["n1", "n3"] });
+        _world.StartDaemonByHand(N3);
+
+        N1.PowerOff();
+
+        AssertRunsOn("n3");
+        Assert.Equal("n3 stop db, n3 start ip, n3 start db", TakeActions());
+    }
+
+    [Fact]
+    public void A_standby_finds_a_copy_and_a_missing_program_within_about_a_minute()
+    {
+        Begin(new ServiceSpec());
+
+        _world.StartDaemonByHand(N3);
+        _world.Machines[1].LacksSecret = true;
+        _world.Run(65_000);
+
+        Assert.Equal("n3 stop db", TakeActions());
+        Assert.Equal("service web would not work on n2", Assert.Single(ServiceAdvice.About(_world.Web)).Headline);
+    }
+
+    [Fact]
+    public void A_standby_whose_programs_only_fail_is_named_and_holds_up_no_restart()
+    {
+        Begin(new ServiceSpec());
+        N3.IsBroken = true;
+        _world.Kill(N3, 100);
+        _world.Run(5000);
+
+        N1.Runs[1] = false;
+
+        AssertRunsOn("n1");
+        Assert.NotNull(ServicePlacement.ReportOf(_world.Web, "n3")!.Condition.Unusable);
+        N3.IsBroken = false;
+        _world.Run(10_000);
+        Assert.Empty(ServiceAdvice.About(_world.Web));
+    }
+
+    [Fact]
+    public void Such_a_standby_does_not_adopt_a_service_that_is_free()
+    {
+        Begin(new ServiceSpec());
+        Array.ForEach(_world.Machines, machine => _world.Drain(machine, machine != N3));
+        N3.IsBroken = true;
+        _world.Kill(N3, 5000);
+        _world.Run(3000);
+
+        _world.After(2000, () => _world.Drain(N1, isOn: false));
+
+        AssertRunsOn("n1");
+    }
+
+    [Fact]
+    public void A_copy_that_a_former_supervisor_has_seen_still_blocks_when_its_probe_fails()
+    {
+        Begin(new ServiceSpec());
+        _world.StartByHand(N3);
+        N3.StopFails = true;
+        _world.Kill(N3, 100);
+        _world.Run(3000);
+
+        N3.IsBroken = true;
+        _world.Kill(N3, 100);
+        _world.Run(30_000);
+
+        Assert.Equal(ServiceState.Blocked, _world.Web.State);
+    }
+
+    [Fact]
+    public void A_service_does_not_leave_for_a_node_that_lacks_its_program()
+    {
+        _world.Machines[1].LacksSecret = true;
+        Begin(new ServiceSpec { Nodes = ["n1", "n2"] });
+
+        N1.LacksCarrier = true;
+        _world.Run(30_000);
+
+        Assert.Empty(TakeActions());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_added_resource_that_cannot_be_checked_holds_up_no_restart_and_no_move(bool isMissing)
+    {
+        Begin(new ServiceSpec());
+        (_world.ExporterIsMissing, _world.ExporterErrs) = (isMissing, true);
+        _world.Edit(2);
+        _world.Run(10_000);
+
+        N1.Runs[1] = false;
+
+        AssertRunsOn("n1");
+        _world.Start("n2");
+        AssertRunsOn("n2");
+    }
+
+    [Fact]
+    public void An_added_resource_that_does_not_stop_holds_up_no_restart_and_gets_no_node_fenced()
+    {
+        Begin(new ServiceSpec());
+        _world.Edit(2);
+        _world.Run(5000);
+        _world.ExporterStays = true;
+
+        N1.Runs[1] = false;
+
+        AssertRunsOn("n1");
+        _world.Start("n2");
+        _world.Run(30_000);
+        Assert.Equal((ServiceState.Blocked, 0), (_world.Web.State, _world.Fenced.Count));
+    }
+
+    [Fact]
+    public void A_node_that_has_given_up_adopts_what_an_administrator_has_started_on_it()
+    {
+        Begin(new ServiceSpec { Restarts = 0 });
+        N1.Runs[1] = false;
+        AssertRunsOn("n2");
+        _world.Unmanage(true);
+        _world.Run(2000);
+        Array.Clear(_world.Machines[1].Runs);
+        _world.StartByHand(N1, isWhole: true);
+        TakeActions();
+
+        _world.Unmanage(false);
+
+        AssertRunsOn("n1");
+        Assert.DoesNotContain("n1", TakeActions(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_repair_goes_on_when_a_node_returns_that_has_not_failed()
+    {
+        _world.Drain(N3, isOn: true);
+        Array.ForEach(_world.Machines, machine => machine.StartFails = machine != N3);
+        _world.Define(new ServiceSpec { Restarts = 0 });
+        Assert.True(_world.Until(() => _world.Web is { State: ServiceState.Failed, Node: null }));
+        _world.StartByHand(N1);
+        _world.Run(40_000);
+        TakeActions();
+
+        _world.Drain(N3, isOn: false);
+        _world.Run(20_000);
+
+        Assert.Empty(TakeActions());
+        N1.Runs[0] = false;
+        AssertRunsOn("n3");
+    }
+
+    [Fact]
+    public void A_service_is_not_shown_as_running_before_each_resource_has_passed_a_check()
+    {
+        N1.StartLies = true;
+        ResourceSpec[] resources = [new() { Name = "ip", Agent = "proxy" }, new() { Name = "db", Agent = "pgsql" }];
+        ServiceSpec spec = ServiceRules.Normalized(new() { Prefer = ["n1"], Restarts = 0, Resources = resources });
+
+        _world.Apply(ServiceCommands.Define(_world.View, "web", spec, "ada", isForced: false)!);
+
+        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Running));
+        Assert.Equal("n2", _world.Web.Node);
+    }
+
+    [Fact]
+    public void Only_the_first_probes_of_the_holder_take_over()
+    {
+        Begin(new ServiceSpec());
+        _world.Kill(N1, 100);
+        _world.Run(3000);
+
+        _world.Start("n2");
+
+        AssertRunsOn("n2");
+        Assert.Equal(["n1", "n1"], _world.Orders.Where(order => order.IsTakeover).Select(order => order.Node));
+    }
+}
