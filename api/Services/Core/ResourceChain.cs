@@ -38,8 +38,11 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
 
     public bool IsWhole => Healthy == Count;
 
-    /// <summary>Whether a resource runs, or the kernel has a part of one. A probe that only fails shows no copy.</summary>
-    public bool HasCopy => _links.Any(link => link.Mark is Mark.Running or Mark.Started || link.HasLeftover);
+    /// <summary>
+    /// Whether a resource runs or has outlasted a stop, or the kernel has a part of one. A probe that only fails shows no copy.
+    /// </summary>
+    public bool HasCopy => _links.Any(
+        link => link is { Mark: Mark.Running or Mark.Started } or { Mark: Mark.Doubtful, HasRun: true } or { HasLeftover: true });
 
     public bool IsStale => _links.Any(link => link.IsStale);
 

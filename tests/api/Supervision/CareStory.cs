@@ -100,6 +100,7 @@ internal sealed class CareStory(int seed, SupervisorMutations mutations)
         Require(_world.Until(() => _world.Web.State == ServiceState.Running), "stalls: it never started");
         ServiceMachine other = _world.Machines[2];
         (other.Runs[1], other.SlowMs) = (true, 1000 + Next(2000));
+        other.SlowProbeMs = Next(2) * 20_000; // Longer than the look before a start waits.
         _world.Define(s_policies);
         _world.Until(() => N1.Runs[1]);
 

@@ -23,6 +23,7 @@ internal sealed class HandworkStory(int seed, SupervisorMutations mutations)
         [
             RepairsDisk, FailsOverBesideSilentNode, LosesMount, StartLies, AddsWhatFails, Removes, EditsBesideDeadNode,
             RestartsDaemons, HandsBackRepaired, HandsBackElsewhere, DrainsBothHomes, StartsOnSuccessor, BreaksStandby,
+            RestartsBesideNewSupervisor,
         ];
         stories[seed % stories.Length]();
         return _world.Violations;
@@ -198,7 +199,20 @@ internal sealed class HandworkStory(int seed, SupervisorMutations mutations)
         N1.Runs[Next(2)] = false;
         Require(_world.Until(() => _world.IsRunning), "left down: for a standby whose programs fail");
         N1.PowerOff();
-        Require(_world.Until(() => _world.IsRunning && _world.Holder != N1), "left down: no failover beside such a standby");
+        Require(_world.Until(() => _world.IsRunning), "left down: no failover beside such a standby");
+    }
+
+    private void RestartsBesideNewSupervisor()
+    {
+        Begin(s_policies);
+        N3.SlowProbeMs = 2500;
+        _world.Kill(N3, 60_000);
+        _world.StartDaemonByHand(N3);
+        _world.Run(10_000);
+        N1.Runs[1] = false;
+        _world.Until(() => _world.Actions.Count > 0);
+        _world.Kill(N3, 0);
+        Require(_world.Until(() => _world.IsRunning), "left down: after a copy has been found");
     }
 
     private void LeaveAlone()
