@@ -28,16 +28,17 @@ public static class ClusterLocksExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         OptionsBuilder<ClusterLocksOptions> options = services.AddOptions<ClusterLocksOptions>();
-        if (!services.Any(each => each.ServiceType == typeof(ClusterLocks)))
+        if (!services.Any(each => each.ServiceType == typeof(ClusterLocksHealthCheck)))
         {
             options.Configure<IServiceProvider>(Read).Validate(Check).ValidateOnStart();
-            services.AddSingleton(provider => new ClusterLocks(
+            services.TryAddSingleton(provider => new ClusterLocks(
                 provider.GetRequiredService<IOptions<ClusterLocksOptions>>().Value,
                 provider.GetService<ILogger<ClusterLocks>>()));
             services.TryAddSingleton<ILockSpace>(provider => provider.GetRequiredService<ClusterLocks>());
+            services.AddSingleton(provider => new ClusterLocksHealthCheck(provider.GetRequiredService<ILockSpace>()));
             services.AddHealthChecks().Add(new HealthCheckRegistration(
                 CheckName,
-                provider => new ClusterLocksHealthCheck(provider.GetRequiredService<ILockSpace>()),
+                provider => provider.GetRequiredService<ClusterLocksHealthCheck>(),
                 failureStatus: null,
                 tags: ["ready"]));
         }

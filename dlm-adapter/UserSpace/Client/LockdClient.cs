@@ -106,10 +106,12 @@ public sealed partial class LockdClient : ILockSpace, IDisposable
         }
         catch (Exception e) when (e is SocketException or IOException or ArgumentException)
         {
-            throw new LockdConnectException(
-                $"{ResumableConnection.DescribeUnreachable(socketPath, e)}; is it running, and is this its client socket?", e)
+            bool isDenied = e is SocketException { SocketErrorCode: SocketError.AccessDenied };
+            string advice = isDenied ? "join the group lockd"
+                : "is it running, and is this its client socket? It does not run on a drained node";
+            throw new LockdConnectException($"{ResumableConnection.DescribeUnreachable(socketPath, e)}; {advice}", e)
             {
-                MayRetry = e is IOException or SocketException { SocketErrorCode: not SocketError.AccessDenied },
+                MayRetry = e is IOException or SocketException && !isDenied,
             };
         }
         finally

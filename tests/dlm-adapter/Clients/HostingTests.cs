@@ -4,6 +4,7 @@ using System.Diagnostics.Metrics;
 using System.Threading.Channels;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Inspection;
+using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Tests;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -35,10 +36,19 @@ public sealed class HostingTests
         await using HeldLock held = await services.GetRequiredService<ILockSpace>().LockAsync("a", LockMode.EX);
         Assert.Null(await services.GetRequiredService<ClusterLocks>().TryLockAsync("a"));
 
+        await using LockdClient other = await LockdClient.ConnectAsync(cluster[1].Socket, "hosted");
+        await other.LockAsync("theirs", LockMode.EX);
+
         Assert.Equal(["metric granted", "trace granted", "metric busy", "trace busy"], seen);
         await Eventually.Holds(async () => await HealthOfAsync(services) == HealthStatus.Healthy, "a healthy check");
         cluster.Cluster.DeclareDown(cluster[1].Node);
         await Eventually.Holds(async () => await HealthOfAsync(services) == HealthStatus.Degraded, "a degraded check");
+
+        seen.Clear();
+        LockRequestOptions asks = new() { Flags = LockFlags.NoQueue, Timeout = TimeSpan.FromMilliseconds(50) };
+        await Assert.ThrowsAsync<LockTimeoutException>(
+            () => services.GetRequiredService<ILockSpace>().LockAsync("theirs", LockMode.EX, asks).AsTask());
+        Assert.Equal(["metric unavailable", "trace unavailable"], seen);
 
         void Note(string kind, IEnumerable<KeyValuePair<string, object?>> tags)
         {
@@ -140,6 +150,7 @@ public sealed class HostingTests
         .AddSingleton<IConfiguration>(new ConfigurationBuilder()
             .AddInMemoryCollection(settings.ToDictionary(each => $"ClusterLocks:{each.Key}", each => (string?)each.Value))
             .Build())
+        .AddKeyedSingleton("second", (_, _) => new ClusterLocks(new() { Space = "second" }))
         .AddClusterLocks()
         .AddClusterLocks()
         .BuildServiceProvider();

@@ -52,7 +52,7 @@ public sealed class SessionSupplyTests
         await situation.DrainAsync();
 
         await Eventually.Ends(situation.Server.Lockd.Drained, "the drain");
-        await Assert.ThrowsAsync<LockLostException>(() => waiter);
+        await Assert.ThrowsAsync<LockdConnectException>(() => waiter);
 
         async Task<bool> IsQueuedAsync()
         {

@@ -47,8 +47,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
 
     /// <summary>
     /// Signalled when an operator drains this node, which waits for the locks that are held. New requests are served until
-    /// the locks from before the drain are released, and then wait for lockd's return. When lockd serves again, this is a new
-    /// token.
+    /// the locks from before the drain are released, and then refused. When lockd serves again, this is a new token.
     /// </summary>
     public CancellationToken LeaveRequested => _sessions.Leave.Token;
 
@@ -103,6 +102,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
     {
         long started = Stopwatch.GetTimestamp();
         using Activity? activity = LockTelemetry.BeginRequest(Name, resource, mode);
+        bool isTry = options is not null && (options.Flags & LockFlags.NoQueue) != 0;
         Exception? failure = null;
         try
         {
@@ -112,7 +112,6 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
                 LockRequestOptions? terms = options;
                 if (session is null)
                 {
-                    bool isTry = options is not null && (options.Flags & LockFlags.NoQueue) != 0;
                     TimeSpan? left = BoundedWaits.Left(options?.Timeout, started);
                     session = await PinAsync(left, retries: !isTry, cancellation).On(Lanes.Callers);
                     terms = options is null ? null : options with { Timeout = BoundedWaits.Left(options.Timeout, started) };
@@ -122,9 +121,9 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
                 {
                     return await session.LockAsync(resource, mode, terms, cancellation).On(Lanes.Callers);
                 }
-                catch (LockLostException) when (options?.Beside is null)
+                catch (LockLostException) when (options?.Beside is null || session.LeaveRequested.IsCancellationRequested)
                 {
-                    // It goes on like a request that is made now, unless it belongs to a lock that is lost.
+                    // It goes on like a request that is made now, unless it belongs to a lock that was lost.
                 }
                 finally
                 {
@@ -139,7 +138,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
         }
         finally
         {
-            LockTelemetry.EndRequest(activity, Name, started, failure);
+            LockTelemetry.EndRequest(activity, Name, started, failure, isTry);
         }
     }
 

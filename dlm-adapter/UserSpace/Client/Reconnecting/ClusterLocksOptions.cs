@@ -11,7 +11,7 @@ public sealed class ClusterLocksOptions
 
     /// <summary>
     /// How long a request waits for a lockd that is away, unless its own timeout is shorter: more than zero, and at most a day.
-    /// 30 s by default. A try does not wait for one.
+    /// 30 s by default. A try does not wait for one. An open session first waits for a restart, for lockd's replay window.
     /// </summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(30);
 }

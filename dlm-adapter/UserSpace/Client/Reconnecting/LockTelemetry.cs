@@ -32,13 +32,13 @@ internal static class LockTelemetry
             ?.SetTag(SpaceTag, space).SetTag("cluster.lock.resource", resource).SetTag("cluster.lock.mode", mode.ToString());
     }
 
-    public static void EndRequest(Activity? activity, string space, long started, Exception? failure)
+    public static void EndRequest(Activity? activity, string space, long started, Exception? failure, bool isTry)
     {
         string outcome = failure switch
         {
             null => "granted",
             LockNotAvailableException => "busy",
-            LockTimeoutException => "timeout",
+            LockTimeoutException => isTry ? "unavailable" : "timeout",
             OperationCanceledException => "canceled",
             LockDeadlockException => "deadlock",
             LockdConnectException or LockLostException => "unavailable",
@@ -48,7 +48,7 @@ internal static class LockTelemetry
         double seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
         s_duration.Record(seconds, new(SpaceTag, space), new("cluster.lock.outcome", outcome));
         activity?.SetTag("cluster.lock.outcome", outcome);
-        if (failure is not (null or LockNotAvailableException or OperationCanceledException))
+        if (failure is not null && outcome is not ("busy" or "timeout" or "canceled"))
         {
             activity?.SetStatus(ActivityStatusCode.Error, failure.Message);
         }

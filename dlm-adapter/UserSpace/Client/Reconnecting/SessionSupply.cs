@@ -23,7 +23,9 @@ internal sealed partial class SessionSupply
     private readonly LockdAddress _address;
     private readonly Lock _gate = new();
     private LockdClient? _current;
-    private (LockdClient Session, HeldLock[] Earlier)? _draining;
+
+    // Each with the locks that it had when the latest was replaced. There are several after a cancelled drain.
+    private (LockdClient Session, HeldLock[] Earlier)[] _retired = [];
     private Task<LockdConnectException?>? _opening;
     private ILogger _logger = NullLogger.Instance;
     private bool _isClosed;
@@ -130,8 +132,10 @@ internal sealed partial class SessionSupply
 
     private LockdClient? TryPinDraining(HeldLock? beside)
     {
-        if (_draining is not ({ LostReason: null, LeaveRequested.IsCancellationRequested: true } session, { } earlier)
-            || !(beside is { IsValid: true } || earlier.Any(each => each.IsValid)))
+        // lockd ends a session that holds nothing, so the one with the earlier lock must serve.
+        LockdClient? session = _retired.LastOrDefault(each => each.Earlier.Any(held => held.IsValid)).Session
+            ?? (beside is { IsValid: true } ? _retired.LastOrDefault(each => each.Session.LostReason is null).Session : null);
+        if (session is null || !Leave.IsRequested)
         {
             return null;
         }
@@ -147,18 +151,6 @@ internal sealed partial class SessionSupply
     private async Task<LockdConnectException?> OpenAsync(bool isRetry)
     {
         await (isRetry ? Lanes.Library.Pause(s_retryPause) : Lanes.Library.Yield());
-        lock (_gate)
-        {
-            // After a cancelled drain, so that the next one knows all earlier locks.
-            if (_draining is ({ LostReason: null, LeaveRequested.IsCancellationRequested: false } spared, { } earlier)
-                && earlier.Any(each => each.IsValid))
-            {
-                spared.Pin();
-                Adopt(spared);
-                return null;
-            }
-        }
-
         LockdClient session;
         try
         {
@@ -170,24 +162,21 @@ internal sealed partial class SessionSupply
             return e;
         }
 
-        Adopt(session);
-        LogConnected(_address.Space, _address.SocketPath);
-        session.Lost.UnsafeRegister(_ => OnLost(session), null);
-        return null;
-    }
-
-    private void Adopt(LockdClient session)
-    {
         lock (_gate)
         {
-            (_current, _draining, ValueBlockSize) = (session, null, session.ValueBlockSize);
+            (_current, ValueBlockSize) = (session, session.ValueBlockSize);
             Leave.Set(false);
-            session.LeaveRequested.UnsafeRegister(_ => Retire(session), null);
             if (_isClosed)
             {
                 Retire(session);
+                return null;
             }
         }
+
+        LogConnected(_address.Space, _address.SocketPath);
+        session.LeaveRequested.UnsafeRegister(_ => Retire(session), null);
+        session.Lost.UnsafeRegister(_ => OnLost(session), null);
+        return null;
     }
 
     // A program that stops its work for a drain makes no request, and must still learn that the drain is over.
@@ -225,7 +214,9 @@ internal sealed partial class SessionSupply
         {
             if (_current == session)
             {
-                (_current, _draining) = (null, (session, session.ListLocks()));
+                IEnumerable<LockdClient> all = _retired.Select(each => each.Session).Append(session);
+                _retired = [.. all.Where(each => each.LostReason is null).Select(each => (each, each.ListLocks()))];
+                _current = null;
                 Leave.Set(session.LeaveRequested.IsCancellationRequested);
                 Lanes.Library.Queue(() => _ = session.UnpinAsync().AsTask());
                 if (Leave.IsRequested && !_awaitsDrain)
