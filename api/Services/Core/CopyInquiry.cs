@@ -32,6 +32,16 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
 
     public bool IsOpen { get; private set; }
 
+    /// <summary>Whether the holder waits for this node's answer.</summary>
+    public bool IsAsked => _answered != _question.Number;
+
+    /// <summary>A look holds up a start on its own node, so it gets no more time than another node's.</summary>
+    public static ResourceSpec ForBriefLook(ResourceSpec resource) => resource with
+    {
+        CheckTimeoutMs =
+            Math.Min(ServiceRules.WithTimeouts(resource, null).CheckTimeoutMs ?? 0, (long)s_longWait.TotalMilliseconds),
+    };
+
     /// <summary>Whether the other nodes have just looked. Their reports have what they found.</summary>
     public bool IsAnswered(Surroundings here)
     {
@@ -122,7 +132,7 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
 
             // A drained node's supervisor is in no group, so only this shows its end.
             Looked = here is { IsLeaving: true, Host.TakesServices: false } ? null : _answered,
-            Looking = !keeps && _answered != _question.Number && _now - _question.At > s_slowLook ? _question.Number : null,
+            Looking = !keeps && IsAsked && _now - _question.At > s_slowLook ? _question.Number : null,
         };
 
     /// <summary>A failover or restart is in a hurry. Any other start has time, and more likely follows work by hand.</summary>

@@ -21,6 +21,13 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     /// <summary>Whether this is a standby, and all nodes have probed these resources before.</summary>
     public bool IsKnownStandby { get; set; }
 
+    /// <summary>Whether this standby had broken programs and no copy before the present revision.</summary>
+    public bool WasOnlyBroken { get; init; }
+
+    /// <summary>Whether that is so now.</summary>
+    public bool IsOnlyBroken => (IsProbed ? IsKnownStandby && _links.Any(link => link.IsUnclear) : WasOnlyBroken)
+        && _links.All(link => link is { Mark: Mark.Stopped or Mark.Unknown } or { IsUnclear: true });
+
     /// <summary>Whether a former supervisor has reported a copy on this standby.</summary>
     public bool HadCopy { get; init; }
 
@@ -116,8 +123,15 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         link.IsUnclear = link.Mark == Mark.Unknown
             ? showsNothing && outcome != ResourceOutcome.Unusable && inherited is null && !HadCopy
             : link.IsUnclear && (action == ResourceAction.Stop || (action == ResourceAction.Probe && showsNothing));
+        bool isAnswer = action is ResourceAction.Probe or ResourceAction.Check
+            && outcome is ResourceOutcome.Success or ResourceOutcome.NotRunning;
+        link.HasAnswered |= isAnswer;
+        bool isAlone = _links.Take(index).All(earlier => earlier.Mark == Mark.Stopped);
+        link.AnswersAlone |= isAnswer && outcome == ResourceOutcome.NotRunning && isAlone;
         if (action == ResourceAction.Probe && link.Mark == Mark.Stopped)
         {
+            link.IsUnclear |= outcome == ResourceOutcome.Failed && !hasLeftover && link.AnswersAlone && !LacksCondition;
+
             // An error shows no copy where none was known, and one sick standby must not keep the service down.
             link.HasRun = outcome == ResourceOutcome.Success;
             link.Mark = link.HasRun ? Mark.Running : hasLeftover ? Mark.Doubtful : Mark.Stopped;
@@ -239,6 +253,9 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         if (!hasPassed)
         {
             link.HasRun |= !isStop && outcome == ResourceOutcome.Success;
+
+            // A check that has never worked is a wrong definition, and does not contradict the stop.
+            link.HasRun &= isStop || link.HasAnswered || inherited == ServicePhase.Running;
             (link.Mark, link.IsBlocked) = (Mark.Doubtful, link.IsBlocked || !hasTimeLeft);
         }
         else if (needsCheck)

@@ -40,8 +40,14 @@ internal sealed class ResourceLink
     /// <summary>Its last probe has shown that this node could not start it.</summary>
     public bool IsUnusable { get; set; }
 
-    /// <summary>Every probe has failed or timed out without a sign of a copy, and it was not started.</summary>
+    /// <summary>Its probes fail or time out without a sign of a copy, and it was not started since.</summary>
     public bool IsUnclear { get; set; }
+
+    /// <summary>A probe has called it stopped while all earlier resources were, so its check needs none of them.</summary>
+    public bool AnswersAlone { get; set; }
+
+    /// <summary>A check or probe has called it running or stopped.</summary>
+    public bool HasAnswered { get; set; }
 
     /// <summary>It counts as stopped, and this node could not start it.</summary>
     public bool IsUnfit => Mark == ResourceMark.Stopped && (IsUnusable || IsUnclear);

@@ -15,7 +15,7 @@ public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "",
     /// <summary>Whether a unit has passed its check although systemd has restarted it since the last, or is doing so.</summary>
     public bool IsUnsteady { get; init; }
 
-    /// <summary>Whether the node lacks the resource's unit or disk, so that it is stopped and could not start.</summary>
+    /// <summary>Whether the node lacks the resource's unit, disk or secret, so that it is stopped and could not start.</summary>
     public bool IsMissing { get; init; }
 }
 

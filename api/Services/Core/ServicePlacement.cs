@@ -32,6 +32,10 @@ public static class ServicePlacement
         Candidates(list, service).Concat(service.Definition.Spec.Retry == false ? [] : RetryOrder(list, service))
             .FirstOrDefault(node => !without.Contains(node) && ReportOf(service, node)?.Condition.Unusable is null);
 
+    /// <summary>Whether another node than the holder can start the service, and lacks nothing for it.</summary>
+    public static bool HasRefuge(ServiceList list, ServiceDocument service, string? holder) =>
+        Candidates(list, service).Exists(node => node != holder && Lack(ReportOf(service, node)!.Condition) is null);
+
     /// <summary>Whether a question to the node's supervisor is worth waiting for.</summary>
     public static bool IsResponsive(ServiceHostDocument host) => host.Responsive ?? host.Unavailable is null;
 

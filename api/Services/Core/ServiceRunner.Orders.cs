@@ -102,9 +102,12 @@ internal sealed partial class ServiceRunner
                 ? ServicePhase.Blocked
             : reported.Phase;
         (_origin, _stopAt) = (CopyOrigin.Found, MonotonicTime.DistantPast);
+        bool wasOnlyBroken = !holds && (_chain?.IsOnlyBroken ?? reported is { Phase: ServicePhase.Stopped, Unusable: not null });
         return new ResourceChain(_resources.Count + _removed.Count, holds ? phase : null, mutations)
         {
-            HadCopy = ServicePlacement.ReportOf(service, node) is { Current: true, Condition.Phase: not ServicePhase.Stopped },
+            WasOnlyBroken = wasOnlyBroken,
+            HadCopy = !wasOnlyBroken
+                && ServicePlacement.ReportOf(service, node) is { Current: true, Condition.Phase: not ServicePhase.Stopped },
         };
     }
 

@@ -50,6 +50,8 @@ internal sealed partial class ServiceRunner
             _ when Conditions.Yields || (holds && IsIdle && Conditions.BarsStart) => StopReason.Unmet,
             _ when hasRival => StopReason.Apart,
             _ when givesWay => StopReason.CopyElsewhere,
+            true when IsIdle && here.HasRules && chain.Links.Any(link => link.IsUnfit)
+                && ServicePlacement.HasRefuge(here.List, service, here.Host.Name) => StopReason.Moves,
             true when ServicePlacement.Successor(here.List, service, here.Host.Name) is not null => StopReason.Moves,
             false when service.Node is not null => StopReason.HeldElsewhere,
             _ => StopReason.None,

@@ -47,6 +47,11 @@ internal sealed partial class ServiceRunner
         {
             resource = StopTimer.ForProbe(resource);
         }
+        else if (chain.Links[step.Index].IsStale
+            && (service.Node == here.Host.Name || (service.State == ServiceState.Running && !Inquiry.IsAsked)))
+        {
+            resource = CopyInquiry.ForBriefLook(resource);
+        }
 
         var order = new ResourceOrder(service.Name, resource, step.Action, spec.CheckEveryMs ?? 0)
         {

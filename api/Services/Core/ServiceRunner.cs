@@ -120,7 +120,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 
         ResourceChain chain = _chain;
         chain.LacksCondition = !holds && Conditions.BarsStart;
-        chain.IsKnownStandby = !holds && !ServicePlacement.IsNew(service);
+        chain.IsKnownStandby = !holds && (chain.WasOnlyBroken || !ServicePlacement.IsNew(service));
         _edits.Follow(service, chain, reported, here.Now);
         if (holds)
         {

@@ -93,7 +93,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                 await programs.OutputOfAsync(command[0], ["reset-failed", "--", unit], s_resetTimeout).ConfigureAwait(false);
             }
 
-            Dictionary<string, string> secrets = SecretsOf(order);
+            Dictionary<string, string> secrets = SecretsOf(order, out bool areLost);
             ResourceResult result = await _mounts
                 .RunAsync(order, _kernel, () => CallAsync(order, command, secrets, isHarmless ? harmless : record))
                 .ConfigureAwait(false);
@@ -118,7 +118,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
                 ? result with
                 {
                     Leftover = await _kernel.FindAsync(order).ConfigureAwait(false),
-                    IsMissing = result.IsMissing || (order.IsStandby && _kernel.LacksDisk(order)),
+                    IsMissing = result.IsMissing || (order.IsStandby && (areLost || _kernel.LacksDisk(order))),
                 }
                 : result;
         }
@@ -239,8 +239,9 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     /// A secret's file that was lost after the start must not fail the stop, and so get the node fenced. No agent is called
     /// without its secrets: pgsql would then report a running database as stopped.
     /// </summary>
-    private Dictionary<string, string> SecretsOf(ResourceOrder order)
+    private Dictionary<string, string> SecretsOf(ResourceOrder order, out bool areLost)
     {
+        areLost = false;
         string key = $"{order.Service}.{order.Resource.Name}";
         try
         {
@@ -248,6 +249,7 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
         catch (FenceConfigurationException) when (order.Action != ResourceAction.Start && _lastSecrets.ContainsKey(key))
         {
+            areLost = true;
             return _lastSecrets[key];
         }
     }

@@ -15,5 +15,6 @@ public static class FenceBenefit
             || list.Services.All(other => other.Node != service.Node || !other.Definition.Enabled || CanMove(list, other)));
 
     private static bool CanMove(ServiceList list, ServiceDocument service) =>
-        ServicePlacement.Candidates(list, service).Exists(node => node != service.Node);
+        ServicePlacement.Candidates(list, service)
+            .Exists(node => node != service.Node && ServicePlacement.ReportOf(service, node)!.Condition.Unusable is null);
 }

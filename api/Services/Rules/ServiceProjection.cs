@@ -125,7 +125,7 @@ public static class ServiceProjection
     private static ServiceDocument Judged(ServiceDocument service, ServiceList list)
     {
         (ServiceState state, string? detail) = StateOf(service, list);
-        if (state is ServiceState.AwaitsFencing or ServiceState.Blocked || !IsLeftAlone(service))
+        if (state == ServiceState.AwaitsFencing || !IsLeftAlone(service))
         {
             string? problem = state == ServiceState.Running ? PlacementOutlook.ProblemOf(list, service) : null;
             return service with { State = state, Detail = detail, PlacementProblem = problem };

@@ -121,6 +121,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>The first resource's check fails while the second is stopped, as a proxy's does without its backend.</summary>
     public bool CheckNeedsSecond { get; set; }
 
+    /// <summary>The second resource's check always fails, as after a typing error.</summary>
+    public bool SecondCheckErrs { get; set; }
+
     /// <summary>When set, its reports time out and collect here.</summary>
     public List<Command>? Parked { get; set; }
 
@@ -162,6 +165,7 @@ internal sealed class ServiceMachine(uint id)
                 return StopFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
             case var _ when CheckNeedsCondition && LacksCondition:
             case ResourceAction.Check when CheckNeedsSecond && resource == 0 && !Runs[1]:
+            case var _ when SecondCheckErrs && resource == 1:
             case var _ when CheckNeedsFirst && resource == 1 && !Runs[0]:
                 return ResourceOutcome.Failed;
             case ResourceAction.Check when ChecksLikeLvm:

@@ -49,6 +49,86 @@ public sealed partial class SupervisorTests
         Assert.Empty(ServiceAdvice.About(_world.Web));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Such_a_standby_holds_up_no_planned_work(bool isUnmanaged)
+    {
+        Begin(new ServiceSpec());
+        N3.IsBroken = true;
+        _world.Kill(N3, 100);
+        _world.Run(30_000);
+        (isUnmanaged ? () => _world.Unmanage(true) : (Action)_world.Stop)();
+        _world.Run(10_000);
+        Array.Clear(N1.Runs);
+
+        (isUnmanaged ? () => _world.Unmanage(false) : (Action)(() => _world.Edit(2)))();
+        _world.Start();
+
+        Assert.True(_world.Until(() => _world.IsRunning), _world.Web.Detail);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(65_000)]
+    public void A_failover_passes_over_a_standby_that_has_broken_meanwhile(int sinceMs)
+    {
+        Begin(new ServiceSpec { Prefer = ["n1", "n2"] });
+        _world.Machines[1].IsBroken = true;
+        _world.Run(sinceMs);
+        Assert.Equal(sinceMs > 0, ServiceAdvice.About(_world.Web).Any());
+
+        N1.PowerOff();
+
+        AssertRunsOn("n3");
+    }
+
+    [Fact]
+    public void No_fence_helps_if_the_only_standby_lacks_the_program()
+    {
+        _world.Machines[1].LacksSecret = true;
+
+        Begin(new ServiceSpec { Nodes = ["n1", "n2"] });
+
+        Assert.False(FenceBenefit.Helps(_world.View, _world.Web));
+    }
+
+    [Fact]
+    public void A_check_that_has_never_worked_costs_no_machine()
+    {
+        Array.ForEach(_world.Machines, machine => machine.SecondCheckErrs = true);
+
+        _world.Define(new ServiceSpec());
+        _world.Run(120_000);
+
+        Assert.Equal((ServiceState.Blocked, 0), (_world.Web.State, _world.Fenced.Count));
+    }
+
+    [Fact]
+    public void The_look_of_the_starting_node_has_a_short_timeout()
+    {
+        ResourceSpec slow = new() { Name = "db", Agent = "pgsql", CheckTimeoutMs = 60_000 };
+        ServiceSpec spec = ServiceRules.Normalized(new() { Resources = [slow] });
+        _world.Apply(ServiceCommands.Define(_world.View, "web", spec, "ada", isForced: false)!);
+
+        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Running));
+
+        Assert.Equal(10_000, _world.Orders.Single(order => order is { IsLook: true, IsStandby: false }).Resource.CheckTimeoutMs);
+    }
+
+    [Fact]
+    public void A_service_becomes_unmanaged_beside_a_blocked_standby()
+    {
+        Begin(new ServiceSpec());
+        _world.StartByHand(N3);
+        N3.StopFails = true;
+        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Blocked, 120_000));
+
+        _world.Unmanage(true);
+
+        Assert.True(_world.Until(() => _world.Web.Unmanaged == true));
+    }
+
     [Fact]
     public void Such_a_standby_does_not_adopt_a_service_that_is_free()
     {
