@@ -31,19 +31,19 @@ internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsett
     }
 
     /// <summary>
-    /// Parents before sub-locks. Then what members have kept before what users have replayed, and later grants before earlier
-    /// ones: of two grants that conflict, the earlier was released before the later was made.
+    /// Parents before sub-locks. Then later grants before earlier ones: of two grants that conflict, the earlier was released
+    /// before the later was made. That a member has kept a claim only breaks a tie, because its refusal may have been lost.
     /// </summary>
     public IEnumerable<int> TakeInOrder(ReplayMutation mutation, Action<MemberId, AdoptedLock> adopt)
     {
-        PriorityQueue<int, (int Depth, bool IsReplayed, ulong Age, int Arrival)> ordered = new(_kept.Count);
+        PriorityQueue<int, (int Depth, ulong Age, bool IsReplayed, int Arrival)> ordered = new(_kept.Count);
         for (int at = 0; at < _kept.Count; at++)
         {
             (MemberId owner, AdoptedLock held, int depth) = _kept[at];
-            var rank = (depth, peers.IsNewcomer(owner), ~held.Token.Value, at);
+            var rank = (depth, ~held.Token.Value, peers.IsNewcomer(owner), at);
             if (Mutants.IsOn(mutation, ReplayMutation.OutdatedClaimWins))
             {
-                rank = (depth, false, held.Token.Value, at);
+                rank = (depth, held.Token.Value, false, at);
             }
 
             ordered.Enqueue(at, rank);

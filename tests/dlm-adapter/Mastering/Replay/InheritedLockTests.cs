@@ -28,8 +28,10 @@ public sealed class InheritedLockTests
         Assert.False(space[3].TakesReplays);
     }
 
-    [Fact]
-    public void An_outdated_claim_is_judged_again_if_its_master_ends_before_its_refusal_arrives()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_outdated_claim_is_judged_again_if_its_master_ends_before_its_refusal_arrives(bool isHolderReplayed)
     {
         LockSpaceDriver space = new LockSpaceDriver(MasteringPolicy.LowestSlot, 1, 2, 4).Started();
         LockId once = space.Request(2, "r", LockMode.EX);
@@ -38,6 +40,7 @@ public sealed class InheritedLockTests
         space.Unlock(once);
         LockId truly = space.Request(4, "r", LockMode.EX);
         space.DeliverAll();
+        RestoredLock trueClaim = new(new MemberId(4), space.Granted(truly).Token);
         space.Kill(2);
         space.Add(3, 3);
         LockId replayed = Restore(space, token);
@@ -50,7 +53,15 @@ public sealed class InheritedLockTests
         Assert.Contains(space.Recovered, each => each.Member == 3);
         Assert.Empty(space.Completions);
         space.Kill(1);
-        Start(space, 3, departed: 1);
+        if (isHolderReplayed)
+        {
+            space.Kill(4);
+            space.Add(5, 5);
+            truly = space.Request(5, "r", LockMode.EX);
+            space.Do(5, core => core.Restore(truly, trueClaim));
+        }
+
+        Start(space, 3, departed: 1, alsoDeparted: isHolderReplayed ? 4u : 0);
 
         Assert.Equal([(replayed, LockStatus.Lost)], space.Completions.Select(each => (each.Id, each.Status)));
         Assert.Equal(LockCallResult.Accepted, space.Unlock(truly));
@@ -93,10 +104,12 @@ public sealed class InheritedLockTests
     }
 
     private static void Start(
-        LockSpaceDriver space, ulong generation, ulong departed = 0, Func<ulong, ulong, bool>? deliver = null)
+        LockSpaceDriver space, ulong generation, ulong departed = 0, Func<ulong, ulong, bool>? deliver = null,
+        ulong alsoDeparted = 0)
     {
         GroupMember[] members = [.. space.Members.Select(id => LockSpaceDriver.MemberOf(id, (int)id))];
-        GroupMember[] gone = departed == 0 ? [] : [LockSpaceDriver.MemberOf(departed, 0)];
+        GroupMember[] gone =
+            [.. new[] { departed, alsoDeparted }.Where(id => id != 0).Select(id => LockSpaceDriver.MemberOf(id, 0))];
         foreach (GroupMember member in members)
         {
             space.Do(member.Id.Value, core => core.Start(new Generation(generation), members, gone, space.Now));
