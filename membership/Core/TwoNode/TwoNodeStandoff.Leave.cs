@@ -16,6 +16,7 @@ internal sealed partial class TwoNodeStandoff
     private static readonly TimeSpan s_fenceTime = TimeSpan.FromSeconds(10);
 
     private MonotonicTime _leavesAt = MonotonicTime.DistantPast;
+    private MonotonicTime _attemptEndsAt = MonotonicTime.DistantPast;
 
     /// <inheritdoc cref="ClusterNode.WaitsToLeave"/>
     public bool WaitsToLeave(bool hasRequests, MonotonicTime now)
@@ -40,8 +41,12 @@ internal sealed partial class TwoNodeStandoff
             _leavesAt = at + s_fenceTime;
         }
 
+        // An attempt that has begun in time runs to its end. A poison pill takes much longer than a power switch.
+        _attemptEndsAt = _phase == Phase.Ordered && _orderedAt < since + s_maxLeaveWait ? now + s_fenceTime : _attemptEndsAt;
+
         // A hung disk stops commits long before it ends the lease.
         MonotonicTime usual = MonotonicTime.Max(since, holder.Deadline) + (turns.AreKept ? s_leaveWait : ReleasedLeaveWait(peer));
-        return (hasRequests || !HasQuorum(now)) && now < MonotonicTime.Max(usual, _leavesAt) && now < since + s_maxLeaveWait;
+        return (hasRequests || !HasQuorum(now))
+            && (now < _attemptEndsAt || (now < MonotonicTime.Max(usual, _leavesAt) && now < since + s_maxLeaveWait));
     }
 }

@@ -18,7 +18,7 @@ public sealed class TwoNodeLeaveTests
         rig.Disturb(rig[2], 35);
         Assert.Equal(mutant == RestartMutations.None, Waits(rig));
 
-        rig.Disturb(rig[2], 10);
+        rig.Disturb(rig[2], 25);
         Assert.False(Waits(rig));
     }
 
@@ -94,6 +94,19 @@ public sealed class TwoNodeLeaveTests
         }
 
         Assert.InRange(rig.FirstOrderOf(1), 6, rig.Now - 5);
+    }
+
+    [Fact]
+    public void A_stopping_node_does_not_abandon_its_own_attempt()
+    {
+        var rig = new FencingRig(favoured: 2, fenceLevels: 1);
+        rig.Disturb(rig[2], 2);
+        while (Waits(rig) && rig.Now < 200)
+        {
+            rig.Disturb(rig[2], 1);
+        }
+
+        Assert.InRange(rig.Now - rig.Orders[^1].At - rig.Orders[^1].Order.Deadline.TotalSeconds, 0, 15);
     }
 
     [Fact]
