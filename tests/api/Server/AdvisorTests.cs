@@ -32,6 +32,8 @@ public sealed class AdvisorTests
         ClusterDocument poisoned = await new FakeCluster { Watchdog = watchdog with { Petted = false, Verdict = WatchdogVerdict.Poisoned } }.ReadAsync(default);
         Assert.False(poisoned.Healthy);
         Assert.Contains("not petted (poisoned)", Assert.Single(poisoned.Attention).Problem, StringComparison.Ordinal);
+        var blind = new FakeCluster { Watchdog = watchdog with { PillDevices = 3, PillDevicesRead = 1 } };
+        Assert.Contains("1 of its 3", Assert.Single((await blind.ReadAsync(default)).Attention).Problem, StringComparison.Ordinal);
     }
 
     [Fact]

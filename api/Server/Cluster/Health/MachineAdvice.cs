@@ -23,6 +23,15 @@ internal static class MachineAdvice
                     : "the machine is about to be reset",
                 "let it happen, and do not stop the watchdog: the other nodes rely on the reset");
         }
+        else if (view.Watchdog is { PillDevices: { } devices, PillDevicesRead: { } read } && 2 * read <= devices)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.Watchdog,
+                view.AnsweredBy,
+                $"{view.AnsweredBy} reads only {read} of its {devices} poison-pill devices",
+                "its watchdog resets it if it loses its lease too",
+                "repair the devices or the paths to them; the daemon's log names the error");
+        }
     }
 
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view, LocalFacts facts)
