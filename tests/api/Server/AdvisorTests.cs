@@ -33,7 +33,8 @@ public sealed class AdvisorTests
         Assert.False(poisoned.Healthy);
         Assert.Contains("not petted (poisoned)", Assert.Single(poisoned.Attention).Problem, StringComparison.Ordinal);
         var blind = new FakeCluster { Watchdog = watchdog with { PillDevices = 3, PillDevicesRead = 1 } };
-        Assert.Contains("1 of its 3", Assert.Single((await blind.ReadAsync(default)).Attention).Problem, StringComparison.Ordinal);
+        AttentionDocument unread = Assert.Single((await blind.ReadAsync(default)).Attention);
+        Assert.Contains("1 of its 3", unread.Problem, StringComparison.Ordinal);
     }
 
     [Fact]

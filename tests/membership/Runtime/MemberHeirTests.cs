@@ -25,7 +25,7 @@ public sealed class MemberHeirTests
             sys.stdin.read()
         """;
 
-    // Leaves two children at the first line. The second connects anew at each further line, and ends with its input.
+    // Leaves two children at the first line. The second connects again at each further line, and ends with its input.
     private const string ForkingTwice = """
         import os, socket, sys, time
         def connect():
