@@ -154,7 +154,7 @@ internal sealed partial class Daemon
                 {
                     manager.ExtendStop(6 * pause, status);
                 }
-                else if (runtime.WaitsForPeer && waited < 9 * pause)
+                else if (runtime.WaitsForPeer && waited < 30 * pause)
                 {
                     manager.ExtendStop(3 * pause, "waiting for the other node to return or be fenced");
                 }

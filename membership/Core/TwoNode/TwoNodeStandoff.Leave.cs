@@ -41,8 +41,12 @@ internal sealed partial class TwoNodeStandoff
             _leavesAt = at + s_fenceTime;
         }
 
-        // An attempt that has begun in time runs to its end. A poison pill takes much longer than a power switch.
-        _attemptEndsAt = _phase == Phase.Ordered && _orderedAt < since + s_maxLeaveWait ? now + s_fenceTime : _attemptEndsAt;
+        // A round of levels that has begun in time runs to its end. A poison pill takes much longer than a power switch.
+        bool continuesRound = now < _attemptEndsAt && _failures % Math.Max(LevelsOf(peer.Id).Count, 1) != 0;
+        if (_phase == Phase.Ordered && (_orderedAt < since + s_maxLeaveWait || continuesRound))
+        {
+            _attemptEndsAt = now + s_fenceTime;
+        }
 
         // A hung disk stops commits long before it ends the lease.
         MonotonicTime usual = MonotonicTime.Max(since, holder.Deadline) + (turns.AreKept ? s_leaveWait : ReleasedLeaveWait(peer));

@@ -11,6 +11,10 @@ internal sealed partial class TwoNodeStandoff
     private MonotonicTime _pairedAt = MonotonicTime.DistantPast;
     private MonotonicTime _askAgainAt = MonotonicTime.DistantPast;
     private MonotonicTime _mayActUntil = MonotonicTime.DistantPast;
+
+    // A poison pill can't stop a later boot than the one that it was written for. Any other device can.
+    private MonotonicTime _switchMayActUntil = MonotonicTime.DistantPast;
+    private string _orderedBoot = "";
     private bool _hasSpoken;
     private bool _isAtDevice;
     private bool _hasNoticedRestart;
@@ -92,7 +96,11 @@ internal sealed partial class TwoNodeStandoff
     /// <summary>
     /// The node that a device may still switch off by this one's own order, though it was called back or nobody knows what became of it: its vote is not to be counted on. None when there is no such.
     /// </summary>
-    public NodeId MayStillBeStopped(MonotonicTime now) => now < _mayActUntil ? _peer : NodeId.None;
+    public NodeId MayStillBeStopped(MonotonicTime now) =>
+        now < _mayActUntil && (now < _switchMayActUntil || !HasRebooted) ? _peer : NodeId.None;
+
+    private bool HasRebooted =>
+        _orderedBoot.Length > 0 && state.FindNode(_peer) is { BootId.Length: > 0 } peer && peer.BootId != _orderedBoot;
 
     /// <summary>This process was stalled: the silence may be its own.</summary>
     void IDuty.Paused(TimeSpan gap, MonotonicTime now)

@@ -394,7 +394,10 @@ internal sealed partial class TwoNodeStandoff(
         _deadline = targetLevels.DeadlineOf(_level, AttemptAction.SwitchOff, _peer);
         _durableAt = now;
         _orderedAt = now;
-        _mayActUntil = now + _deadline;
+        _switchMayActUntil = LevelForecast.MeansOf(state, level) == FenceMeans.PoisonPill
+            ? MonotonicTime.Min(_switchMayActUntil, _mayActUntil)
+            : MonotonicTime.DistantFuture;
+        (_mayActUntil, _orderedBoot) = (now + _deadline, peer.BootId);
         turns.Ordered(_peer, now + _deadline);
         _firstOrderAt = _firstOrderAt > silence.Since ? _firstOrderAt : now;
         _attempts.RemoveRange(0, Math.Max(0, _attempts.Count + 1 - MaxAttemptsKept));

@@ -97,10 +97,38 @@ public sealed class TwoNodeHealedTests
         Assert.Equal("voters 1 2 3", driver.Log.Configuration.ToString());
     }
 
+    [Theory]
+    [InlineData("poison-pill", "next", true)]
+    [InlineData("poison-pill", "b2", false)]
+    [InlineData("ipmi", "next", false)]
+    public void A_poison_pill_casts_no_doubt_on_the_vote_of_a_later_boot(string agent, string boot, bool counts)
+    {
+        NodeDriver driver = Ordered(agent);
+        driver.Receive(new Ping(new NodeId(2), new NodeId(1), new NodeId(2), 1));
+        driver.Log.Silent.Clear();
+        driver.Log.Lead(driver.Now, driver.Log.Status.Term.Value + 1);
+        ulong former = driver.Node.State.FindNode("n2")!.Incarnation.Value;
+        NodeJoin join = new() { Node = 3, Name = "n3", Nonce = 999, BootId = "again", FeatureLevel = FeatureLevels.Understood };
+        driver.Commit(new Command { NodeLeave = new() { Node = 2, Incarnation = former } });
+        driver.Commit(new Command { NodeJoin = new(join) { Node = 2, Name = "n2", BootId = boot } });
+        driver.Commit(new Command { NodeJoin = join });
+
+        driver.Run(TimeSpan.FromSeconds(15), () => driver.Hear(2, 3));
+
+        Assert.Equal(boot, driver.Node.State.FindNode("n2")!.BootId);
+        Assert.Equal(counts, driver.Log.Configuration.IsVoter(new NodeId(3)));
+    }
+
     /// <summary>n1 is having the silent n2 switched off.</summary>
-    private static NodeDriver Ordered()
+    private static NodeDriver Ordered(string? agent = null)
     {
         NodeDriver driver = TwoNodeTests.Pair(TwoNodeTests.Two);
+        if (agent is not null)
+        {
+            FenceDeviceConfig device = new() { Name = "d", Agent = agent, Level = 1, Targets = new() { Names = { "n2" } } };
+            driver.Commit(new Command { DeviceConfigure = new() { Device = device, Who = "ann" } });
+        }
+
         TwoNodeTests.Lose(driver);
         driver.Run(driver.Timing.LeaseBound + TimeSpan.FromMilliseconds(50));
         Assert.Equal("n2", Assert.Single(driver.Orders).Target);

@@ -96,16 +96,19 @@ public sealed class TwoNodeLeaveTests
         Assert.InRange(rig.FirstOrderOf(1), 6, rig.Now - 5);
     }
 
-    [Fact]
-    public void A_stopping_node_does_not_abandon_its_own_attempt()
+    [Theory]
+    [InlineData(1, 4)]
+    [InlineData(2, 55)]
+    public void A_stopping_node_does_not_abandon_its_own_round_of_levels(int fenceLevels, int delay)
     {
-        var rig = new FencingRig(favoured: 2, fenceLevels: 1);
+        var rig = new FencingRig(favoured: 2, delay: delay, fenceLevels: fenceLevels);
         rig.Disturb(rig[2], 2);
         while (Waits(rig) && rig.Now < 200)
         {
             rig.Disturb(rig[2], 1);
         }
 
+        Assert.Equal(fenceLevels, rig.Orders.Count);
         Assert.InRange(rig.Now - rig.Orders[^1].At - rig.Orders[^1].Order.Deadline.TotalSeconds, 0, 15);
     }
 
