@@ -34,18 +34,20 @@ public abstract partial class LeaderService(ILockSpace locks, string election, I
         string? lastFailure = null;
         while (!stoppingToken.IsCancellationRequested)
         {
+            using var withdrawn = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, locks.LeaveRequested);
             try
             {
-                Leadership term = await _election.CampaignAsync(Value, stoppingToken).ConfigureAwait(false);
+                withdrawn.Token.ThrowIfCancellationRequested();
+                Leadership term = await _election.CampaignAsync(Value, withdrawn.Token).ConfigureAwait(false);
                 await using (term.ConfigureAwait(false))
                 {
                     lastFailure = null;
                     await ServeAsync(term, stoppingToken).ConfigureAwait(false);
                 }
             }
-            catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+            catch (OperationCanceledException) when (withdrawn.IsCancellationRequested)
             {
-                return;
+                // The host stops, or the node is drained.
             }
             catch (Exception e) when (locks.LostReason is null && e is not (ArgumentException or ObjectDisposedException))
             {

@@ -111,6 +111,11 @@ public sealed class CountingSemaphore
                 await spare.Result.UnlockAsync().On(Lanes.Callers);
             }
 
+            if (!first.IsCompletedSuccessfully)
+            {
+                cancellation.ThrowIfCancellationRequested();
+            }
+
             return await first.On(Lanes.Callers);
         }
     }

@@ -1,3 +1,5 @@
+using Cluster.Threading;
+
 namespace Cluster.Locks.Contract;
 
 /// <summary>
@@ -11,12 +13,16 @@ namespace Cluster.Locks.Contract;
 /// end of a recovery. Shared locks are range locks in PR, exclusive ones in EX.
 /// </remarks>
 /// <param name="space">The lock space. The caller disposes it, after this object.</param>
+/// <exception cref="NotSupportedException">The space reconnects by itself, and so would hide the loss of these locks.</exception>
 public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
 {
     private static long s_lastSet;
 
     // Keeps the owners of two objects apart in the search for deadlocks.
     private readonly long _set = Interlocked.Increment(ref s_lastSet);
+    private readonly ILockSpace _space = space is not IOutlivesSessions ? space : throw new NotSupportedException(
+        $"a {space.GetType().Name} would not report the loss of POSIX locks; pass a LockdClient or a LockSpace");
+
     private readonly Lock _gate = new();
     private readonly Dictionary<(string File, ulong Owner), PosixOwner> _owners = [];
     private bool _isDisposed;
@@ -31,7 +37,7 @@ public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
     public async Task<bool> TryLockAsync(PosixLock wanted, CancellationToken cancellation = default)
     {
         using Call call = Begin(wanted.File, wanted.Owner, wanted.Range);
-        return await call.Owner.TryLockAsync(wanted, cancellation).ConfigureAwait(false);
+        return await call.Owner.TryLockAsync(wanted, cancellation).On(Lanes.Callers);
     }
 
     /// <summary>F_SETLKW: takes the lock, waiting as long as another owner holds one in its way.</summary>
@@ -42,7 +48,7 @@ public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
     public async Task LockAsync(PosixLock wanted, CancellationToken cancellation = default)
     {
         using Call call = Begin(wanted.File, wanted.Owner, wanted.Range);
-        await call.Owner.LockAsync(wanted, cancellation).ConfigureAwait(false);
+        await call.Owner.LockAsync(wanted, cancellation).On(Lanes.Callers);
     }
 
     /// <summary>F_UNLCK. When it ends, the bytes are free for every node.</summary>
@@ -50,21 +56,21 @@ public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
     public async Task UnlockAsync(string file, ulong owner, LockRange range, CancellationToken cancellation = default)
     {
         using Call call = Begin(file, owner, range);
-        await call.Owner.UnlockAsync(range, endsWaits: false, cancellation).ConfigureAwait(false);
+        await call.Owner.UnlockAsync(range, endsWaits: false, cancellation).On(Lanes.Callers);
     }
 
     /// <summary>close(2): releases all the owner's locks on the file, and cancels its requests that wait there.</summary>
     public async Task ReleaseAllAsync(string file, ulong owner, CancellationToken cancellation = default)
     {
         using Call call = Begin(file, owner, LockRange.Whole);
-        await call.Owner.UnlockAsync(LockRange.Whole, endsWaits: true, cancellation).ConfigureAwait(false);
+        await call.Owner.UnlockAsync(LockRange.Whole, endsWaits: true, cancellation).On(Lanes.Callers);
     }
 
     /// <summary>F_GETLK: a lock of another owner that is in the way, with its process and node; null if there is none.</summary>
     public async Task<LockConflict?> TestAsync(PosixLock wanted, CancellationToken cancellation = default)
     {
         using Call call = Begin(wanted.File, wanted.Owner, wanted.Range);
-        return await call.Owner.TestAsync(wanted, cancellation).ConfigureAwait(false);
+        return await call.Owner.TestAsync(wanted, cancellation).On(Lanes.Callers);
     }
 
     /// <summary>The locks held through this object, by file, owner and position.</summary>
@@ -82,7 +88,7 @@ public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
         IEnumerable<PosixLock> locks, CancellationToken cancellation = default)
     {
         PosixLock[] wanted = [.. locks];
-        bool[] isHeld = await Task.WhenAll(wanted.Select(each => TryLockAsync(each, cancellation))).ConfigureAwait(false);
+        bool[] isHeld = await Task.WhenAll(wanted.Select(each => TryLockAsync(each, cancellation))).On(Lanes.Callers);
         return [.. wanted.Where((_, index) => !isHeld[index])];
     }
 
@@ -96,13 +102,13 @@ public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
             calls = [.. _owners.Values.Select(Begin)];
         }
 
-        await Task.WhenAll(calls.Select(CloseAsync)).ConfigureAwait(false);
+        await Task.WhenAll(calls.Select(CloseAsync)).On(Lanes.Callers);
 
         static async Task CloseAsync(Call call)
         {
             using (call)
             {
-                await call.Owner.UnlockAsync(LockRange.Whole, endsWaits: true, CancellationToken.None).ConfigureAwait(false);
+                await call.Owner.UnlockAsync(LockRange.Whole, endsWaits: true, CancellationToken.None).On(Lanes.Callers);
             }
         }
     }
@@ -133,7 +139,7 @@ public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (!_owners.TryGetValue((file, owner), out PosixOwner? found))
             {
-                found = new PosixOwner(space, _set, file, owner, DeadlockInterval);
+                found = new PosixOwner(_space, _set, file, owner, DeadlockInterval);
                 _owners.Add(found.Key, found);
             }
 

@@ -1,3 +1,5 @@
+using Cluster.Threading;
+
 namespace Cluster.Locks.Contract;
 
 /// <summary>
@@ -46,14 +48,14 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
 
     public async Task<bool> TryLockAsync(PosixLock wanted, CancellationToken cancellation)
     {
-        using Turn turn = await TakeTurnAsync(cancellation).ConfigureAwait(false);
+        using Turn turn = await TakeTurnAsync(cancellation).On(Lanes.Callers);
         LockRequestOptions options = OptionsOf(wanted, LockFlags.NoQueue);
-        if (await space.TryLockAsync(file, wanted.Mode, options, cancellation).ConfigureAwait(false) is not { } granted)
+        if (await space.TryLockAsync(file, wanted.Mode, options, cancellation).On(Lanes.Callers) is not { } granted)
         {
             return false;
         }
 
-        await ChangeAsync(wanted.Range, wanted, granted, cancellation).ConfigureAwait(false);
+        await ChangeAsync(wanted.Range, wanted, granted, cancellation).On(Lanes.Callers);
         return true;
     }
 
@@ -61,42 +63,42 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
     {
         CancellationToken closed;
         Task<HeldLock> request;
-        using (await TakeTurnAsync(cancellation).ConfigureAwait(false))
+        using (await TakeTurnAsync(cancellation).On(Lanes.Callers))
         {
             closed = _closing.Token;
             request = WaitAsync(wanted, closed, cancellation);
         }
 
         // The owner's other threads go on meanwhile. From the grant on, a cancellation comes too late.
-        HeldLock granted = await request.ConfigureAwait(false);
-        using Turn turn = await TakeTurnAsync(CancellationToken.None).ConfigureAwait(false);
+        HeldLock granted = await request.On(Lanes.Callers);
+        using Turn turn = await TakeTurnAsync(CancellationToken.None).On(Lanes.Callers);
         if (closed.IsCancellationRequested)
         {
-            await granted.UnlockAsync().ConfigureAwait(false);
+            await granted.UnlockAsync().On(Lanes.Callers);
             throw new OperationCanceledException(closed);
         }
 
-        await ChangeAsync(wanted.Range, wanted, granted, CancellationToken.None).ConfigureAwait(false);
+        await ChangeAsync(wanted.Range, wanted, granted, CancellationToken.None).On(Lanes.Callers);
     }
 
     public async Task UnlockAsync(LockRange range, bool endsWaits, CancellationToken cancellation)
     {
-        using Turn turn = await TakeTurnAsync(cancellation).ConfigureAwait(false);
+        using Turn turn = await TakeTurnAsync(cancellation).On(Lanes.Callers);
         if (endsWaits)
         {
             using CancellationTokenSource closed = _closing;
             _closing = new CancellationTokenSource();
-            await closed.CancelAsync().ConfigureAwait(false);
+            closed.Cancel();
         }
 
-        await ChangeAsync(range, added: null, granted: null, cancellation).ConfigureAwait(false);
+        await ChangeAsync(range, added: null, granted: null, cancellation).On(Lanes.Callers);
     }
 
     public async Task<LockConflict?> TestAsync(PosixLock wanted, CancellationToken cancellation)
     {
-        using Turn turn = await TakeTurnAsync(cancellation).ConfigureAwait(false);
+        using Turn turn = await TakeTurnAsync(cancellation).On(Lanes.Callers);
         ulong family = _options.Family;
-        return await space.FindConflictAsync(file, wanted.Mode, wanted.Range, family, cancellation).ConfigureAwait(false);
+        return await space.FindConflictAsync(file, wanted.Mode, wanted.Range, family, cancellation).On(Lanes.Callers);
     }
 
     public void Dispose() => _closing.Dispose();
@@ -117,7 +119,7 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
         try
         {
             LockRequestOptions options = OptionsOf(wanted, LockFlags.None);
-            return await space.LockAsync(file, wanted.Mode, options, either.Token).ConfigureAwait(false);
+            return await space.LockAsync(file, wanted.Mode, options, either.Token).On(Lanes.Callers);
         }
         finally
         {
@@ -139,11 +141,11 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
             // The owner's own locks cover each of these, so no other holder can be in their way. No old lock is kept, even if it
             // fits: while releases are on their way, the master answers a test with the newest lock of the family.
             IEnumerable<PosixLock> missing = change.Parts.Where(part => granted is null || !Serves(granted, part));
-            fresh.AddRange(await RangeLocks.TakeAllAsync(missing.Select(TakeAsync)).ConfigureAwait(false));
+            fresh.AddRange(await RangeLocks.TakeAllAsync(missing.Select(TakeAsync)).On(Lanes.Callers));
         }
         catch
         {
-            await RangeLocks.ReleaseAllAsync(fresh).ConfigureAwait(false);
+            await RangeLocks.ReleaseAllAsync(fresh).On(Lanes.Callers);
             throw;
         }
 
@@ -156,14 +158,14 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
             _locks.InsertRange(change.At, kept);
         }
 
-        await RangeLocks.ReleaseAllAsync(replaced.Concat(fresh.Except(kept))).ConfigureAwait(false);
+        await RangeLocks.ReleaseAllAsync(replaced.Concat(fresh.Except(kept))).On(Lanes.Callers);
         if (change.Weakens)
         {
-            await AwaitMasterAsync(range, cancellation).ConfigureAwait(false);
+            await AwaitMasterAsync(range, cancellation).On(Lanes.Callers);
         }
 
         async Task<HeldLock?> TakeAsync(PosixLock part) =>
-            await space.LockAsync(file, part.Mode, OptionsOf(part, LockFlags.NoQueue), cancellation).ConfigureAwait(false);
+            await space.LockAsync(file, part.Mode, OptionsOf(part, LockFlags.NoQueue), cancellation).On(Lanes.Callers);
     }
 
     // A release is not answered, but after F_UNLCK returns, F_SETLK must succeed on any node. A request follows it in order.
@@ -171,7 +173,7 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
     {
         try
         {
-            await space.FindConflictAsync(file, LockMode.NL, range, cancellation).ConfigureAwait(false);
+            await space.FindConflictAsync(file, LockMode.NL, range, cancellation).On(Lanes.Callers);
         }
         catch (Exception e) when (e is LockException or OperationCanceledException)
         {
@@ -187,18 +189,25 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
         lock (_gate)
         {
             earlier = _lastTurn;
-            _lastTurn = earlier.IsCompleted ? ended.Task : Task.WhenAll(earlier, ended.Task);
+            _lastTurn = earlier.IsCompleted ? ended.Task : BothAsync(earlier, ended.Task);
         }
 
         try
         {
-            await earlier.WaitAsync(cancellation).ConfigureAwait(false);
+            await earlier.Within(Lanes.Callers, null, cancellation).On(Lanes.Callers);
             return new Turn(ended);
         }
         catch
         {
             ended.SetResult();
             throw;
+        }
+
+        // Task.WhenAll would need the thread pool.
+        static async Task BothAsync(Task first, Task second)
+        {
+            await first.On(Lanes.Callers);
+            await second.On(Lanes.Callers);
         }
     }
 

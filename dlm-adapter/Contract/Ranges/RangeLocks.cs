@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Cluster.Threading;
 
 namespace Cluster.Locks.Contract;
 
@@ -28,10 +29,10 @@ public static class RangeLocks
         options ??= LockRequestOptions.NoQueue;
         options = options with { Flags = (options.Flags | LockFlags.NoQueue) & ~LockFlags.NoQueueBast, Grow = false };
         LockRange[] wanted = [.. ranges];
-        return await TakeAllAsync(wanted.Select(TryTakeAsync)).ConfigureAwait(false);
+        return await TakeAllAsync(wanted.Select(TryTakeAsync)).On(Lanes.Callers);
 
         async Task<HeldLock?> TryTakeAsync(LockRange range) =>
-            await space.TryLockAsync(resource, mode, options with { Range = range }, cancellation).ConfigureAwait(false);
+            await space.TryLockAsync(resource, mode, options with { Range = range }, cancellation).On(Lanes.Callers);
     }
 
     /// <summary>
@@ -49,9 +50,9 @@ public static class RangeLocks
     {
         ManagedLock.Check(mode);
         LockRequestOptions options = new() { Range = range, Family = family, Tests = mode, Flags = LockFlags.Expedite };
-        HeldLock asked = await space.LockAsync(resource, LockMode.NL, options, cancellation).ConfigureAwait(false);
+        HeldLock asked = await space.LockAsync(resource, LockMode.NL, options, cancellation).On(Lanes.Callers);
         RangeTerms? answer = asked.RangeTerms;
-        await asked.UnlockAsync().ConfigureAwait(false);
+        await asked.UnlockAsync().On(Lanes.Callers);
         return answer is not null ? answer.Conflict : throw new NotSupportedException(
             $"cannot test a range of '{resource}': {space.GetType().Name} does not pass on ranges; use the lock space itself");
     }
@@ -62,7 +63,7 @@ public static class RangeLocks
     {
         try
         {
-            return await space.LockAsync(resource, mode, options, cancellation).ConfigureAwait(false);
+            return await space.LockAsync(resource, mode, options, cancellation).On(Lanes.Callers);
         }
         catch (LockNotAvailableException)
         {
@@ -79,7 +80,7 @@ public static class RangeLocks
         {
             try
             {
-                if (await request.ConfigureAwait(false) is { } held)
+                if (await request.On(Lanes.Callers) is { } held)
                 {
                     taken.Add(held);
                 }
@@ -92,7 +93,7 @@ public static class RangeLocks
 
         if (failure is not null)
         {
-            await ReleaseAllAsync(taken).ConfigureAwait(false);
+            await ReleaseAllAsync(taken).On(Lanes.Callers);
             failure.Throw();
         }
 
@@ -103,7 +104,7 @@ public static class RangeLocks
     {
         foreach (HeldLock held in locks)
         {
-            await held.UnlockAsync().ConfigureAwait(false);
+            await held.UnlockAsync().On(Lanes.Callers);
         }
     }
 }

@@ -22,7 +22,8 @@ public sealed class FullPoolTests
             await ProcessRunner.RunAsync("dotnet", [program, "full-pool", cluster[0].Socket], Eventually.Deadline);
 
         Assert.Equal(
-            "blocked granted busy upgraded permit closed notice timeout lost recovered joined ", result.Output + result.Error);
+            "blocked granted busy upgraded permit closed ranges notice timeout lost recovered joined ",
+            result.Output + result.Error);
     }
 
     /// <summary>The other process.</summary>
@@ -49,6 +50,12 @@ public sealed class FullPoolTests
         }
 
         Console.Write("closed ");
+        PosixLocks ranges = new(spaces[1]);
+        PosixLock whole = new("f", 1, IsExclusive: true, LockRange.Whole);
+        Task[] turns = [ranges.LockAsync(whole), ranges.TestAsync(whole), ranges.ReleaseAllAsync("g", 1)];
+        Array.ForEach(turns, turn => turn.GetAwaiter().GetResult());
+        ranges.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        Console.Write("ranges ");
         ValueTask<HeldLock> next = spaces[1].LockAsync("r", LockMode.EX);
         notice.Wait();
         Console.Write("notice ");

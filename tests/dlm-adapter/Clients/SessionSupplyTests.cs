@@ -27,6 +27,48 @@ public sealed class SessionSupplyTests
     }
 
     [Fact]
+    public async Task An_owner_stays_one_through_a_cancelled_drain()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Plain);
+        LockRequestOptions owned = new() { Owner = "t", DeadlockInterval = TimeSpan.FromMilliseconds(50) };
+        await using HeldLock mine = await situation.Space.LockAsync("a", LockMode.EX, owned);
+        await situation.Rival.LockAsync("b", LockMode.EX, owned);
+        await situation.DrainAsync();
+        situation.Node.Drain(false);
+        await Eventually.Holds(() => !situation.Space.LeaveRequested.IsCancellationRequested, "a new token");
+
+        Task ended = await Eventually.Ends(
+            Task.WhenAny(
+                situation.Space.LockAsync("b", LockMode.EX, owned).AsTask(),
+                situation.Rival.LockAsync("a", LockMode.EX, owned).AsTask()),
+            "a victim");
+
+        await Assert.ThrowsAsync<LockDeadlockException>(() => ended);
+    }
+
+    [Fact]
+    public async Task A_session_keeps_nothing_of_the_request_that_has_opened_it()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Plain);
+        AsyncLocal<string> tenant = new() { Value = "first" };
+        TaskCompletionSource<string?> seen = new();
+        await using HeldLock held =
+            await situation.Space.LockAsync("a", LockMode.EX, new() { OnBlocking = (_, _) => seen.TrySetResult(tenant.Value) });
+
+        _ = situation.Rival.LockAsync("a", LockMode.EX).AsTask();
+
+        Assert.Null(await Eventually.Ends(seen.Task, "the notice"));
+    }
+
+    [Fact]
+    public void POSIX_locks_refuse_a_lock_space_that_would_hide_their_loss()
+    {
+        using ClusterLocks locks = new(new() { Space = "s", SocketPath = "unused.sock" });
+
+        Assert.Throws<NotSupportedException>(() => new PosixLocks(locks));
+    }
+
+    [Fact]
     public async Task A_program_that_makes_no_request_learns_that_lockd_is_back_from_a_drain()
     {
         await using Situation situation = await Situation.StartAsync(Situation.Plain);

@@ -14,13 +14,14 @@ namespace Cluster.Locks;
 /// <see cref="LockdConnectException"/> if lockd can't be reached in time or refuses a session, and
 /// <see cref="ObjectDisposedException"/>.
 /// </summary>
-public sealed class ClusterLocks : ILockSpace, IDisposable
+public sealed class ClusterLocks : ILockSpace, IOutlivesSessions, IDisposable
 {
     /// <summary>The name of the <see cref="System.Diagnostics.Metrics.Meter"/> and the <see cref="ActivitySource"/>.</summary>
     public const string TelemetryName = "Cluster.Locks";
 
     private readonly SessionSupply _sessions;
     private readonly TimeSpan _connectTimeout;
+    private readonly ILogger? _logger;
     private int _isDisposed;
 
     /// <summary>Does not connect yet.</summary>
@@ -36,7 +37,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.ConnectTimeout, TimeSpan.FromDays(1));
         LockdAddress address = LockdAddress.Of(options, Environment.GetEnvironmentVariable);
         (Name, SocketPath) = (address.Space, address.SocketPath);
-        (_sessions, _connectTimeout) = (SessionSupply.Join(address, logger), options.ConnectTimeout);
+        (_sessions, _connectTimeout, _logger) = (SessionSupply.Join(address, logger), options.ConnectTimeout, logger);
     }
 
     /// <inheritdoc/>
@@ -92,7 +93,7 @@ public sealed class ClusterLocks : ILockSpace, IDisposable
     /// Refuses further requests. It takes no lock from its holder, whose work may still run: each stays until it is released or
     /// the process ends.
     /// </summary>
-    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _isDisposed, 1) == 0 ? _sessions.LeaveAsync() : default;
+    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _isDisposed, 1) == 0 ? _sessions.LeaveAsync(_logger) : default;
 
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();

@@ -18,13 +18,16 @@ internal sealed partial class SessionSupply
 {
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_drainPause = TimeSpan.FromMilliseconds(500);
-    private static readonly Dictionary<LockdAddress, (SessionSupply Supply, int Users)> s_shared = [];
+    private static readonly Dictionary<LockdAddress, SessionSupply> s_shared = [];
 
     private readonly LockdAddress _address;
     private readonly Lock _gate = new();
+
+    // The logger of each user, if it has one. Guarded by s_shared.
+    private readonly List<ILogger?> _users = [];
     private LockdClient? _current;
 
-    // Each with the locks that it had when the latest was replaced. There are several after a cancelled drain.
+    // Each with the locks that it had when the latest was replaced. A cancelled drain can leave several.
     private (LockdClient Session, HeldLock[] Earlier)[] _retired = [];
     private Task<LockdConnectException?>? _opening;
     private ILogger _logger = NullLogger.Instance;
@@ -44,10 +47,9 @@ internal sealed partial class SessionSupply
     {
         lock (s_shared)
         {
-            (SessionSupply? supply, int users) = s_shared.GetValueOrDefault(address);
-            supply ??= new SessionSupply(address);
+            SessionSupply supply = s_shared[address] = s_shared.GetValueOrDefault(address) ?? new SessionSupply(address);
+            supply._users.Add(logger);
             supply._logger = logger ?? supply._logger;
-            s_shared[address] = (supply, users + 1);
             return supply;
         }
     }
@@ -108,13 +110,14 @@ internal sealed partial class SessionSupply
     }
 
     /// <summary>The last user closes the supply.</summary>
-    public ValueTask LeaveAsync()
+    public ValueTask LeaveAsync(ILogger? logger)
     {
         lock (s_shared)
         {
-            if (s_shared[_address].Users is > 1 and int users)
+            _users.RemoveAt(_users.LastIndexOf(logger));
+            if (_users.Count > 0)
             {
-                s_shared[_address] = (this, users - 1);
+                _logger = logger is null ? _logger : _users.FindLast(each => each is not null) ?? NullLogger.Instance;
                 return default;
             }
 
@@ -144,13 +147,21 @@ internal sealed partial class SessionSupply
         return session;
     }
 
-    // Under the gate.
-    private Task<LockdConnectException?> Open(bool isRetry) =>
-        _opening = _opening is { IsCompleted: false } ? _opening : OpenAsync(isRetry);
+    // Under the gate. The session outlives the request that opens it, and must not keep that one's context.
+    private Task<LockdConnectException?> Open(bool isRetry)
+    {
+        using AsyncFlowControl detached = ExecutionContext.SuppressFlow();
+        return _opening = _opening is { IsCompleted: false } ? _opening : OpenAsync(isRetry);
+    }
 
     private async Task<LockdConnectException?> OpenAsync(bool isRetry)
     {
         await (isRetry ? Lanes.Library.Pause(s_retryPause) : Lanes.Library.Yield());
+        if (TryTakeBack())
+        {
+            return null;
+        }
+
         LockdClient session;
         try
         {
@@ -162,21 +173,53 @@ internal sealed partial class SessionSupply
             return e;
         }
 
-        lock (_gate)
+        // lockd admits new sessions a moment before it tells the old ones that a drain is over.
+        if (Array.Exists(_retired, each => each.Session.LostReason is null))
         {
-            (_current, ValueBlockSize) = (session, session.ValueBlockSize);
-            Leave.Set(false);
-            if (_isClosed)
+            await Lanes.Library.Pause(3 * s_retryPause);
+            if (TryTakeBack())
             {
-                Retire(session);
+                await session.DisposeAsync().On(Lanes.Library);
                 return null;
             }
         }
 
+        Adopt(session);
         LogConnected(_address.Space, _address.SocketPath);
-        session.LeaveRequested.UnsafeRegister(_ => Retire(session), null);
         session.Lost.UnsafeRegister(_ => OnLost(session), null);
         return null;
+    }
+
+    /// <summary>An owner belongs to its session, so after a cancelled drain a holder's requests must go there again.</summary>
+    private bool TryTakeBack()
+    {
+        lock (_gate)
+        {
+            LockdClient? spared = _retired.Select(each => each.Session).LastOrDefault(
+                each => !each.LeaveRequested.IsCancellationRequested && each.ListLocks().Any(held => held.IsValid));
+            if (spared is not null)
+            {
+                spared.Pin();
+                _retired = Array.FindAll(_retired, each => each.Session != spared);
+                Adopt(spared);
+            }
+
+            return spared is not null;
+        }
+    }
+
+    private void Adopt(LockdClient session)
+    {
+        lock (_gate)
+        {
+            (_current, ValueBlockSize) = (session, session.ValueBlockSize);
+            Leave.Set(false);
+            session.LeaveRequested.UnsafeRegister(_ => Retire(session), null);
+            if (_isClosed)
+            {
+                Retire(session);
+            }
+        }
     }
 
     // A program that stops its work for a drain makes no request, and must still learn that the drain is over.
@@ -200,9 +243,9 @@ internal sealed partial class SessionSupply
 
     private void OnLost(LockdClient session)
     {
-        if (!session.IsDisposed)
+        Retire(session);
+        if (!session.IsDisposed && !(session.LeaveRequested.IsCancellationRequested && session.ListLocks().Length == 0))
         {
-            Retire(session);
             LockTelemetry.SessionLost(_address.Space);
             LogLost(_address.Space, session.LostReason);
         }
