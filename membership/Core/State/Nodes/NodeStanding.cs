@@ -20,10 +20,10 @@ public static class NodeStanding
         /// <summary>It is a member that is not being drained.</summary>
         public bool TakesWork => node.State == NodeLifeState.Up && !node.IsDraining;
 
-        /// <summary>Its maintenance is in effect, so its silence is waited for. A maintenance that is pending spares nothing.</summary>
+        /// <summary>Its maintenance is in effect, so its silence is waited for. A pending one spares nothing.</summary>
         public bool IsSpared => node.IsMaintained && !node.IsMaintenancePending;
 
-        /// <summary>It is suspect during its maintenance, even a pending one, and so may be silent beyond the tolerance.</summary>
+        /// <summary>It is suspect during its maintenance, even a pending one, and may be silent beyond the tolerance.</summary>
         public bool IsSilentInMaintenance => node.IsSuspect && node.IsMaintained;
     }
 }
