@@ -35,7 +35,10 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
     /// <summary>Whether the holder waits for this node's answer.</summary>
     public bool IsAsked => _answered != _question.Number;
 
-    /// <summary>A look holds up a start on its own node, so it gets no more time than another node's.</summary>
+    /// <summary>Whether no failover or restart waits for the looks, so that each may take its whole timeout.</summary>
+    public bool HasTime(ResourceChain? chain) => _wasDown || chain is { IsWhole: true };
+
+    /// <summary>For a look that may hold up a failover on its own node. It gets no more time than another node's.</summary>
     public static ResourceSpec ForBriefLook(ResourceSpec resource) => resource with
     {
         CheckTimeoutMs =
@@ -100,7 +103,7 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
             }
 
             TimeSpan waited = _now - (_askedAt ??= _now);
-            bool hasTime = _wasDown || chain is { IsWhole: true };
+            bool hasTime = HasTime(chain);
             IsOpen = isActing || chain is { IsStale: true }
                 || here.List.Hosts.Any(host => host.Name != here.Host.Name && waited < TimeoutFor(host, service, hasTime));
             _freshUntil = IsOpen ? _freshUntil : _now + s_fresh;

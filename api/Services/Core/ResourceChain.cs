@@ -125,7 +125,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
             : link.IsUnclear && (action == ResourceAction.Stop || (action == ResourceAction.Probe && showsNothing));
         bool isAnswer = action is ResourceAction.Probe or ResourceAction.Check
             && outcome is ResourceOutcome.Success or ResourceOutcome.NotRunning;
-        link.HasAnswered |= isAnswer;
+        link.HasAnswered |= isAnswer && !link.IsPresumed;
         bool isAlone = _links.Take(index).All(earlier => earlier.Mark == Mark.Stopped);
         link.AnswersAlone |= isAnswer && outcome == ResourceOutcome.NotRunning && isAlone;
         if (action == ResourceAction.Probe && link.Mark == Mark.Stopped)

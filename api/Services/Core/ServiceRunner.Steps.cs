@@ -47,8 +47,9 @@ internal sealed partial class ServiceRunner
         {
             resource = StopTimer.ForProbe(resource);
         }
-        else if (chain.Links[step.Index].IsStale
-            && (service.Node == here.Host.Name || (service.State == ServiceState.Running && !Inquiry.IsAsked)))
+        else if (chain.Links[step.Index].IsStale && (service.Node == here.Host.Name
+            ? !Inquiry.HasTime(chain)
+            : service.State == ServiceState.Running && !Inquiry.IsAsked))
         {
             resource = CopyInquiry.ForBriefLook(resource);
         }

@@ -93,27 +93,35 @@ public sealed partial class SupervisorTests
         Assert.False(FenceBenefit.Helps(_world.View, _world.Web));
     }
 
-    [Fact]
-    public void A_check_that_has_never_worked_costs_no_machine()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_check_that_has_never_worked_costs_no_machine(int count)
     {
         Array.ForEach(_world.Machines, machine => machine.SecondCheckErrs = true);
+        ResourceSpec[] resources =
+            [new() { Name = "ip", Agent = "nginx" }, new() { Name = "db", Agent = "pgsql" }, new() { Unit = "exporter" }];
+        ServiceSpec spec = ServiceRules.Normalized(new() { Resources = resources[..count] });
 
-        _world.Define(new ServiceSpec());
-        _world.Run(120_000);
+        _world.Apply(ServiceCommands.Define(_world.View, "web", spec, "ada", isForced: false)!);
+        _world.Run(300_000);
 
         Assert.Equal((ServiceState.Blocked, 0), (_world.Web.State, _world.Fenced.Count));
     }
 
     [Fact]
-    public void The_look_of_the_starting_node_has_a_short_timeout()
+    public void The_look_of_the_starting_node_has_a_short_timeout_only_in_a_failover()
     {
         ResourceSpec slow = new() { Name = "db", Agent = "pgsql", CheckTimeoutMs = 60_000 };
-        ServiceSpec spec = ServiceRules.Normalized(new() { Resources = [slow] });
+        ServiceSpec spec = ServiceRules.Normalized(new() { Prefer = ["n1", "n2"], Resources = [slow] });
         _world.Apply(ServiceCommands.Define(_world.View, "web", spec, "ada", isForced: false)!);
 
         Assert.True(_world.Until(() => _world.Web.State == ServiceState.Running));
+        N1.PowerOff();
+        Assert.True(_world.Until(() => _world.Web is { State: ServiceState.Running, Node: "n2" }));
 
-        Assert.Equal(10_000, _world.Orders.Single(order => order is { IsLook: true, IsStandby: false }).Resource.CheckTimeoutMs);
+        IEnumerable<ResourceOrder> looks = _world.Orders.Where(order => order is { IsLook: true, IsStandby: false });
+        Assert.Equal([60_000, 10_000], looks.Select(order => order.Resource.CheckTimeoutMs));
     }
 
     [Fact]
