@@ -34,6 +34,11 @@ public abstract partial class LeaderService(ILockSpace locks, string election, I
         string? lastFailure = null;
         while (!stoppingToken.IsCancellationRequested)
         {
+            if (locks.LostReason is { } reason)
+            {
+                throw new LockLostException($"can't campaign for '{election}', because the lock space has ended: {reason}");
+            }
+
             using var withdrawn = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, locks.LeaveRequested);
             try
             {

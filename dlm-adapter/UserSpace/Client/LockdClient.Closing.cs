@@ -12,6 +12,7 @@ public sealed partial class LockdClient
 {
     private static readonly TimeSpan GoodbyeTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly Lock _pinning = new();
     private volatile bool _hasRequested;
     private volatile bool _isGoodbyeConfirmed;
     private int _disconnected;
@@ -19,6 +20,7 @@ public sealed partial class LockdClient
 
     // Of a session that ClusterLocks has opened: its own, and one for each call that may still make a request.
     private int _pins = 1;
+    private bool _isClosing;
 
     /// <summary>
     /// After <see cref="DisposeAsync"/>: lockd may have missed releases, so a persistent lock may stay as an orphan although it
@@ -61,17 +63,33 @@ public sealed partial class LockdClient
     /// <summary>The locks that it holds or waits for at this moment.</summary>
     internal HeldLock[] ListLocks() => [.. _locks.Values];
 
-    /// <summary>Keeps the session open for a further user. It has a pin or a lock already.</summary>
-    internal void Pin() => Interlocked.Increment(ref _pins);
+    /// <summary>Keeps the session open for a further user. False if its last pin and its last lock have gone.</summary>
+    internal bool TryPin()
+    {
+        lock (_pinning)
+        {
+            Interlocked.Add(ref _pins, _isClosing ? 0 : 1);
+            return !_isClosing;
+        }
+    }
 
     /// <summary>Without a pin, the session is disposed when its last lock is released.</summary>
-    internal ValueTask UnpinAsync() => Interlocked.Decrement(ref _pins) == 0 && _locks.IsEmpty ? DisposeAsync() : default;
+    internal ValueTask UnpinAsync() => Interlocked.Decrement(ref _pins) == 0 && CloseToPins() ? DisposeAsync() : default;
 
     private void DisposeIfUnpinned()
     {
-        if (Volatile.Read(ref _pins) == 0 && _locks.IsEmpty)
+        if (Volatile.Read(ref _pins) == 0 && CloseToPins())
         {
             Lanes.Library.Queue(() => _ = DisposeAsync().AsTask());
+        }
+    }
+
+    // The disposal comes later, and would take away a lock that a further user got in between.
+    private bool CloseToPins()
+    {
+        lock (_pinning)
+        {
+            return _isClosing |= Volatile.Read(ref _pins) == 0 && _locks.IsEmpty;
         }
     }
 

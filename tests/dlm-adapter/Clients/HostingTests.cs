@@ -145,6 +145,21 @@ public sealed class HostingTests
         }
     }
 
+    [Fact]
+    public async Task A_leader_fails_if_a_drain_ends_a_lock_space_that_does_not_reconnect()
+    {
+        await using TrackedNode node = await TrackedNode.StartAsync();
+        await using LockdClient session = await LockdClient.ConnectAsync(node.Socket, "s");
+        Channel<string> steps = Channel.CreateUnbounded<string>();
+        using Leader leader = new(session, "it", steps);
+        await leader.StartAsync(default);
+        await Eventually.Ends(steps.Reader.ReadAsync().AsTask(), "its term");
+
+        node.Node.Drain(true);
+
+        await Assert.ThrowsAsync<LockLostException>(() => Eventually.Ends(leader.ExecuteTask!, "its end"));
+    }
+
     private static ServiceProvider Build(params (string Key, string Value)[] settings) => new ServiceCollection()
         .AddLogging()
         .AddSingleton<IConfiguration>(new ConfigurationBuilder()

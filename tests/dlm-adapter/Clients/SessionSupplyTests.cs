@@ -27,6 +27,21 @@ public sealed class SessionSupplyTests
     }
 
     [Fact]
+    public async Task A_session_whose_disposal_is_decided_takes_no_further_user()
+    {
+        await using Situation situation = await Situation.StartAsync(Situation.Plain);
+        await using LockdClient session = await situation.Server.ConnectAsync();
+        HeldLock held = await session.LockAsync("a", LockMode.EX);
+        await session.UnpinAsync();
+        Assert.True(session.TryPin());
+        await session.UnpinAsync();
+
+        await held.UnlockAsync();
+
+        Assert.False(session.TryPin());
+    }
+
+    [Fact]
     public async Task An_owner_stays_one_through_a_cancelled_drain()
     {
         await using Situation situation = await Situation.StartAsync(Situation.Plain);

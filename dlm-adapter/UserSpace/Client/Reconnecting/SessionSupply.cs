@@ -66,8 +66,7 @@ internal sealed partial class SessionSupply
                 Retire(session);
             }
 
-            _current?.Pin();
-            return _current ?? TryPinDraining(beside);
+            return _current?.TryPin() == true ? _current : TryPinDraining(beside);
         }
     }
 
@@ -138,13 +137,7 @@ internal sealed partial class SessionSupply
         // lockd ends a session that holds nothing, so the one with the earlier lock must serve.
         LockdClient? session = _retired.LastOrDefault(each => each.Earlier.Any(held => held.IsValid)).Session
             ?? (beside is { IsValid: true } ? _retired.LastOrDefault(each => each.Session.LostReason is null).Session : null);
-        if (session is null || !Leave.IsRequested)
-        {
-            return null;
-        }
-
-        session.Pin();
-        return session;
+        return Leave.IsRequested && session?.TryPin() == true ? session : null;
     }
 
     // Under the gate. The session outlives the request that opens it, and must not keep that one's context.
@@ -197,14 +190,14 @@ internal sealed partial class SessionSupply
         {
             LockdClient? spared = _retired.Select(each => each.Session).LastOrDefault(
                 each => !each.LeaveRequested.IsCancellationRequested && each.ListLocks().Any(held => held.IsValid));
-            if (spared is not null)
+            if (spared?.TryPin() != true)
             {
-                spared.Pin();
-                _retired = Array.FindAll(_retired, each => each.Session != spared);
-                Adopt(spared);
+                return false;
             }
 
-            return spared is not null;
+            _retired = Array.FindAll(_retired, each => each.Session != spared);
+            Adopt(spared);
+            return true;
         }
     }
 
