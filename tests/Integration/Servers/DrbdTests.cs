@@ -54,10 +54,13 @@ public sealed class DrbdTests(DebianPackage package)
 
     private sealed class Faults(ServerRoom room, DrbdPair pair, ServiceWitness witness)
     {
+        /// <summary>The node is left off, because either may take the service if DRBD connects before the promotion.</summary>
         public async Task HangAsync(Server primary, Server secondary)
         {
+            await secondary.RunAsync("clusterctl settings set fencing.onDown=off");
             primary.Power.Hang();
             await witness.WritesAsync(secondary);
+            await secondary.RunAsync("clusterctl settings set fencing.onDown=reboot");
             await DrbdPair.BootAsync(primary);
         }
 

@@ -27,8 +27,8 @@ internal sealed class ServerCluster(ServerRoom room)
 
     /// <summary>The same for a room of two servers, in two-node mode.</summary>
     public Task InstallPairAsync(string package) => FollowGuideAsync(package, commands => commands
-        .With(" n3=10.0.0.3", " --set quorum.twoNode=true").With(" n3=10.0.1.3", "").With(" n2 n3;", " n2;")
-        .With("attemptDeadline=90s", "attemptDeadline=20s"));
+        .With(" n3=10.0.0.3", " --set quorum.twoNode=true --set quorum.twoNodeDelay=20s")
+        .With(" n3=10.0.1.3", "").With(" n2 n3;", " n2;").With("attemptDeadline=90s", "attemptDeadline=20s"));
 
     private async Task FollowGuideAsync(string package, Func<string, string> adapt)
     {
