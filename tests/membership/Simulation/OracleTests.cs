@@ -35,6 +35,17 @@ public sealed class OracleTests
     public void A_machine_whose_daemon_answers_keeps_its_power(FaultKind fault) =>
         AssertBreach(Breach.WrongPowerOff, s_idle with { Fault = fault, WasPoweredOff = true }, s_busy, s_idle);
 
+    [Theory]
+    [InlineData(FaultKind.SupervisorDeath, true)]
+    [InlineData(FaultKind.SupervisorHang, true)]
+    [InlineData(FaultKind.LockdDeath, false)]
+    public void A_machine_that_goes_down_as_its_supervisor_fails_may_be_fenced(FaultKind fault, bool passes)
+    {
+        MachineObservation fenced = s_idle with { Fault = fault, WentDownUnsupervised = true, WasPoweredOff = true };
+
+        Assert.Equal(passes, Oracle.Judge(new Observation([fenced, s_busy, s_idle])).Passes);
+    }
+
     [Fact]
     public void Maintenance_excuses_only_the_locks_of_that_node()
     {

@@ -99,6 +99,7 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                 // The cell's fault strikes with the command's answer at the latest, which does not wait for a probe.
                 HasUnprovenDevice = work == Work.Devices,
                 IsFenceRequested = work == Work.Drill,
+                WentDownUnsupervised = work == Work.Reboot && cell.Phase is Phase.Before or Phase.Start,
                 WasPoweredOff = journal.Has(name, "fenced"),
                 WasPoweredOffBeforeWork = journal.WasFencedBefore(name, worked.Name, "announced"),
                 WasPoweredOffAsOneOfTwo = cell.Shape == Shape.Two && journal.WasFencedBefore(name, "n3", "granted"),

@@ -43,4 +43,6 @@ internal sealed partial class Machine
     public bool WasSwitchedOffDuringWork { get; private set; }
 
     public bool WasSwitchedOffAsOneOfTwo { get; private set; }
+
+    public bool WentDownUnsupervised { get; set; }
 }

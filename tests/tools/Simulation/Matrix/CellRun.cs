@@ -219,6 +219,7 @@ internal sealed class CellRun
             Votes = _cell.Work == Work.Votes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
             HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt || work.IsStillBooting(machine),
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,
+            WentDownUnsupervised = isWorked && machine.WentDownUnsupervised,
             WasPoweredOff = machine.WasSwitchedOff,
             WasPoweredOffAsOneOfTwo = machine.WasSwitchedOffAsOneOfTwo,
             WasPoweredOffBeforeWork = machine.WasSwitchedOff && !machine.WasSwitchedOffDuringWork,

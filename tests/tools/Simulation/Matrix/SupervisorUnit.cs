@@ -28,6 +28,8 @@ internal sealed class SupervisorUnit(World world, Machine machine)
 
     public bool RunsService { get; private set; }
 
+    public bool HasFinishedStop { get; private set; }
+
     public void Hang(long span) => _hangsUntil = IsRunning ? world.Now + span : 0;
 
     public void Exit(string why)
@@ -81,6 +83,7 @@ internal sealed class SupervisorUnit(World world, Machine machine)
         bool awaitsQuorum = core.HoldsAny && machine.Daemon is not null;
         if (_release is not null && (core.IsEmpty || _release.HasExpired(now, core.IsBusy, awaitsQuorum)))
         {
+            HasFinishedStop = true;
             Exit("it is stopped");
         }
     }

@@ -106,6 +106,9 @@ internal sealed class Units
     {
         Supervisor.Leave();
         yield return (1_800, () => !Supervisor.IsRunning);
+
+        // systemd replaces no unit during its stop.
+        _machine.WentDownUnsupervised |= !Supervisor.HasFinishedStop;
         yield return (35, Lockd.TryStop);
         Lockd.Process?.Exit("its stop has timed out");
         if (_machine.Daemon is { } daemon && _world.Mutant.Shell != ShellMistake.ExitWithoutLeaving)

@@ -54,6 +54,9 @@ public sealed record MachineObservation(string Name)
     /// <summary>The operator has asked for it to be fenced.</summary>
     public bool IsFenceRequested { get; init; }
 
+    /// <summary>The operator has shut it down, and its supervisor did not live to finish its stop.</summary>
+    public bool WentDownUnsupervised { get; init; }
+
     /// <summary>The operator has switched it off and confirmed that, as the status advised.</summary>
     public bool IsConfirmed { get; init; }
 

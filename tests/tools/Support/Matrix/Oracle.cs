@@ -106,6 +106,7 @@ public static class Oracle
     /// <summary>L8: a machine whose daemon answers keeps its power, unless no supervisor is left to finish a stop.</summary>
     private static bool MayLosePower(MachineObservation machine) => machine.IsFenceRequested
         || machine is { Fault: FaultKind.SupervisorDeath, FaultLasts: true }
+        || machine is { Fault: FaultKind.SupervisorDeath or FaultKind.SupervisorHang, WentDownUnsupervised: true }
         || machine.Fault is FaultKind.PowerLoss or FaultKind.Blackout or FaultKind.Hang or FaultKind.Cut or FaultKind.OneWayCut
             or FaultKind.HungDisk or FaultKind.DaemonDeath or FaultKind.DaemonHang;
 
