@@ -97,9 +97,10 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
                 looks = false;
             }
 
-            if (looks)
+            if (looks && chain is not null)
             {
-                chain?.LookAgain();
+                // In a restart, the check that has just confirmed a stop was this look.
+                chain.LookAgain(except: link => _now <= link.StoppedAt + s_fresh);
             }
 
             TimeSpan waited = _now - (_askedAt ??= _now);
@@ -148,14 +149,18 @@ internal sealed class CopyInquiry(SupervisorMutations mutations)
         }
 
         bool willAnswer = report is null ? host.Supervisor is not null : report.Looked is not null && report.Looked != _asks;
-        if (!willAnswer || !ServicePlacement.IsResponsive(host))
+        bool isLooking = report?.Looking == _asks;
+
+        // When a drain ends, the node's supervisor needs a moment to join its group.
+        bool mayBeJoining = isLooking && host.Unavailable == ServiceProjection.NoSupervisor;
+        if (!willAnswer || !(ServicePlacement.IsResponsive(host) || mayBeJoining))
         {
             // Only its first report shows whether a drained node has a supervisor.
             return hasTime && report is null && ServicePlacement.IsResponsive(host) ? s_shortWait : TimeSpan.Zero;
         }
 
         long probesMs = service.Definition.Spec.Resources!.Sum(each => ServiceRules.WithTimeouts(each, null).CheckTimeoutMs ?? 0);
-        return (IsLooking: report?.Looking == _asks, hasTime) switch
+        return (IsLooking: isLooking, hasTime) switch
         {
             (IsLooking: false, hasTime: false) => s_shortWait,
             (IsLooking: true, hasTime: true) => s_longWait + TimeSpan.FromMilliseconds(probesMs),

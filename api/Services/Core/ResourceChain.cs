@@ -84,8 +84,8 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
     public bool IsVerifying(int index) => _links[index].Mark == Mark.Unverified;
 
     /// <summary>Has the stopped resources probed again. They count as stopped meanwhile.</summary>
-    public void LookAgain() =>
-        Array.ForEach(_links, link => link.IsStale = link is { Mark: Mark.Stopped, Role: not ResourceRole.Removed });
+    public void LookAgain(Predicate<ResourceLink>? except = null) => Array.ForEach(_links, link =>
+        link.IsStale = link is { Mark: Mark.Stopped, Role: not ResourceRole.Removed } && except?.Invoke(link) != true);
 
     public (int Index, ResourceAction Action)? NextProbe() =>
         Array.FindIndex(_links, link => link.Mark == Mark.Unknown || link.IsStale) is >= 0 and var index

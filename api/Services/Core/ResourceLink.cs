@@ -61,6 +61,9 @@ internal sealed class ResourceLink
     /// <summary>It has run on the holder, or was free to start there. So its start need not wait for a dead node.</summary>
     public bool IsVetted { get; set; }
 
+    /// <summary>When a check has last confirmed its stop.</summary>
+    public MonotonicTime StoppedAt { get; set; } = MonotonicTime.DistantPast;
+
     /// <summary>Until when the check after its start may be repeated.</summary>
     public MonotonicTime ConfirmBy { get; set; }
 

@@ -197,6 +197,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         if (action.Order.Action == ResourceAction.Probe)
         {
             (_probedAt, link.IsUnusable) = (here.Now, !action.Order.IsForeign && ShowsUnusable(action.Order, result));
+            link.StoppedAt = isStopping && link.Mark == ResourceMark.Stopped ? here.Now : link.StoppedAt;
         }
 
         if (result.IsUnsteady && link.Role == ResourceRole.Added)

@@ -125,6 +125,36 @@ public sealed partial class SupervisorTests
     }
 
     [Fact]
+    public void A_restart_does_not_repeat_the_check_that_has_confirmed_its_stop()
+    {
+        Begin(new ServiceSpec());
+        int before = _world.Orders.Count;
+
+        N1.Runs[1] = false;
+        Assert.True(_world.Until(() => N1.Runs[1]));
+
+        Assert.Single(_world.Orders.Skip(before), order => order is { Action: ResourceAction.Probe, IsStandby: false });
+    }
+
+    [Fact]
+    public void A_start_still_waits_for_the_look_of_a_node_whose_drain_ends()
+    {
+        Begin(new ServiceSpec());
+        _world.Drain(N3, isOn: true);
+        _world.Run(5000);
+        N3.SlowProbeMs = 6000;
+        _world.StartDaemonByHand(N3);
+        N1.Runs[0] = false;
+        Assert.True(_world.Until(() => _world.Web.Reports.Any(report => report is { Node: "n3", Condition.Looking: not null })));
+        _world.Run(1500);
+
+        _world.Drain(N3, isOn: false);
+        _world.Run(2000);
+
+        Assert.False(N1.Runs[0]);
+    }
+
+    [Fact]
     public void A_service_becomes_unmanaged_beside_a_blocked_standby()
     {
         Begin(new ServiceSpec());
