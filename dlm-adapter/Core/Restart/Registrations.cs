@@ -14,6 +14,7 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
 {
     private readonly Dictionary<Registration, Entry> _entries = [];
     private readonly List<Entry> _unreleased = [];
+    private readonly List<(HolderTicket InDoubt, HolderTicket Next, SessionName Known)> _superseded = [];
 
     /// <summary>The tickets that have got their answers, for the owner to take.</summary>
     public Queue<HolderTicket> Answers { get; } = [];
@@ -70,6 +71,7 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
         }
 
         Invariant.Check(ticket.IsAnswered, "a ticket is returned only after its answer");
+        ReturnSuperseded(each => each.Next == ticket);
         entry.Tickets--;
         SetIdle(entry, ticket, isIdle: false);
         if (ticket.IsEvicted && --entry.Evicted == 0 && entry.Tickets > 0)
@@ -80,6 +82,26 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
 
         CallIfDue(entry);
     }
+
+    /// <summary>
+    /// A session in doubt is replayed, and goes on with another ticket. Its client may never read the answer, and would then name
+    /// a purged member to the next lockd. So the former ticket lasts until the client reports on that name, or holds nothing.
+    /// </summary>
+    /// <param name="inDoubt">The ticket from <see cref="Succession.Protect"/>.</param>
+    /// <param name="next">The ticket of the replay.</param>
+    /// <param name="known">The name that the client has given for its session.</param>
+    public void Supersede(HolderTicket inDoubt, HolderTicket next, SessionName known)
+    {
+        _superseded.Add((inDoubt, next, known));
+        if (Mutants.IsOn(mutations, SuccessionMutations.ReplayAnswerTrusted))
+        {
+            ReturnSuperseded(each => each.Next == next);
+        }
+    }
+
+    /// <summary>A client reports on a session's former name only when it knows the new one, or has given the session up.</summary>
+    public void Reported(HolderReport report) =>
+        ReturnSuperseded(each => each.Next.Name.Process.IsSame(report.Sender) && report.Names(each.Known, key: 0));
 
     /// <summary>The ticket's session has ended but still holds locks, so the daemon starts the holder timeout.</summary>
     public void Evict(HolderTicket ticket)
@@ -103,6 +125,7 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
             return false;
         }
 
+        ReturnSuperseded(each => each.Next == ticket);
         SetIdle(entry, ticket, isIdle: true);
         if (entry.Idle == entry.Tickets && entry.Marking is null)
         {
@@ -182,6 +205,16 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
     {
         entry.Mark?.Remove();
         (entry.Mark, entry.Marking, entry.IsMarkRefused) = (null, null, false);
+    }
+
+    private void ReturnSuperseded(Predicate<(HolderTicket InDoubt, HolderTicket Next, SessionName Known)> isOver)
+    {
+        while (_superseded.FindIndex(isOver) is >= 0 and int place)
+        {
+            HolderTicket inDoubt = _superseded[place].InDoubt;
+            _superseded.RemoveAt(place);
+            Return(inDoubt);
+        }
     }
 
     private Entry? Find(Registration name) => _entries.GetValueOrDefault(name);

@@ -111,6 +111,7 @@ internal sealed class Succession
     /// <summary>Ends the unplaced sessions that a report names. The shell closes the placed ones.</summary>
     public void Reported(HolderReport report)
     {
+        Registrations.Reported(report);
         _sessions.End(session => session.Process.IsSame(report.Sender) && report.Names(session.Name, session.Key));
         if (Mutants.IsOn(_mutations, SuccessionMutations.ReportCoversAll))
         {

@@ -26,4 +26,7 @@ internal enum SuccessionMutations
 
     /// <summary>Never repeat a release that has failed (L6).</summary>
     ReleaseOnlyOnce = 1 << 6,
+
+    /// <summary>Take it for granted that a client reads the answer to its replay (S3).</summary>
+    ReplayAnswerTrusted = 1 << 7,
 }

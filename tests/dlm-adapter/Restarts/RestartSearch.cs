@@ -15,6 +15,7 @@ internal sealed record RestartSearch(RestartBounds Bounds, long States, long Set
         new() { HasOrphan = true, LockdKills = 1, DaemonKills = 1, Releases = 1 },
         new() { HasOrphan = true, HandOvers = 1, Failures = 1 },
         new() { HasOrphan = true, Expulsions = 1 },
+        new() { LockdKills = 2, Requests = 1, Returns = 2, LostRecords = 1 },
     ];
 
     public static IReadOnlyList<RestartBounds> Whole { get; } =

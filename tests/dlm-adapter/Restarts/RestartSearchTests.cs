@@ -20,16 +20,6 @@ public sealed class RestartSearchTests
         Assert.True(result is { States: > 1_000, Settled: > 0 }, $"too small: {result}");
     }
 
-    /// <summary>A known gap, which docs/limits.md lists. Once it is closed, these bounds belong to the whole search.</summary>
-    [Fact]
-    public void A_lost_record_after_an_unread_answer_to_a_replay_still_loses_the_lock()
-    {
-        RestartSearch result = RestartSearch.Run(new() { LockdKills = 2, Requests = 1, Returns = 2, LostRecords = 1 });
-
-        Assert.Equal("S3: a recovery gives away the lock that is in use", result.Counterexample?.Broken);
-        Assert.Contains("the record of grants is lost", result.Counterexample!.Steps);
-    }
-
     [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(nameof(SuccessionMutations.ProtectBeforeRegistered), 0, "S3")]
@@ -39,6 +29,7 @@ public sealed class RestartSearchTests
     [InlineData(nameof(SuccessionMutations.FormerGuardReleasedEarly), 5, "S3: the orphan has no guard")]
     [InlineData(nameof(SuccessionMutations.JoinOnlyForClients), 0, "L6: the lock space waits")]
     [InlineData(nameof(SuccessionMutations.ReleaseOnlyOnce), 3, "L6")]
+    [InlineData(nameof(SuccessionMutations.ReplayAnswerTrusted), 7, "S3: a recovery gives away the lock that is in use")]
     [InlineData(nameof(HolderMutations.HolderNotStored), 0, "S3: clusterd has a holder that its next start would lack")]
     [InlineData(nameof(HolderMutations.ReleaseAnyOrigin), 1, "S3")]
     [InlineData(nameof(HolderMutations.GuardEndsWithProcess), 4, "S3: the orphan has no guard")]

@@ -121,7 +121,7 @@ internal sealed class SearchedSession(RestartWorld world, SearchedServer server,
     {
         if (_ticket is not null)
         {
-            Registrations.Return(_ticket);
+            Registrations.Supersede(_ticket, ticket, SearchedClient.NameAt(_replayedFrom));
         }
 
         _ticket = ticket;

@@ -48,6 +48,10 @@ internal sealed class HolderTickets(SuccessionHost succession, IGroupMembership 
     /// <inheritdoc cref="Registrations.Evict"/>
     public void Evict(HolderTicket ticket) => succession.Step(core => core.Registrations.Evict(ticket));
 
+    /// <inheritdoc cref="Registrations.Supersede"/>
+    public void Supersede(HolderTicket inDoubt, HolderTicket next, SessionName known) =>
+        succession.Step(core => core.Registrations.Supersede(inDoubt, next, known));
+
     /// <inheritdoc cref="Registrations.Return"/>
     public void Return(HolderTicket ticket) => succession.Step(core => core.Registrations.Return(ticket));
 

@@ -173,7 +173,7 @@ internal sealed partial class Session
     {
         if (_ticket is { } inDoubt)
         {
-            Holders.Return(inDoubt);
+            Holders.Supersede(inDoubt, ticket, SessionRecord.NameOf(Former));
         }
 
         (_isInDoubt, _ticket, _origin) = (false, ticket, MemberId.None);

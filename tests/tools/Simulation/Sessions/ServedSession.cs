@@ -52,7 +52,7 @@ internal sealed class ServedSession(LockServer server, LockClient client, Record
 
         if (_inDoubt is not null)
         {
-            Registrations.Return(_inDoubt);
+            Registrations.Supersede(_inDoubt, _ticket, recorded.Name);
             (recorded.FormerName, recorded.Name, _inDoubt) = (recorded.Name, client.NameAt(server.Self), null);
             server.Record.Save(recorded);
         }
