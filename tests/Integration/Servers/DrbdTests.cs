@@ -72,6 +72,7 @@ public sealed class DrbdTests(DebianPackage package)
             await secondary.ExpectAsync("drbdadm dstate r0", "^UpToDate");
 
             await LoseAsync(primary, secondary);
+            await witness.WritesAsync(primary);
             await pair.HealReplicationAsync();
         }
 
@@ -93,6 +94,7 @@ public sealed class DrbdTests(DebianPackage package)
             Assert.Same(secondary, await pair.SettleAsync());
         }
 
+        /// <summary>Either may take the service afterwards, because DRBD can finish before the supervisor has booted.</summary>
         public async Task BreakResyncAsync(Server primary, Server secondary)
         {
             await secondary.RunAsync("""
@@ -144,7 +146,6 @@ public sealed class DrbdTests(DebianPackage package)
             await KeepOffAsync(primary, stale);
             await stale.RunAsync("clusterctl settings set fencing.onDown=reboot");
             await DrbdPair.BootAsync(primary);
-            await witness.WritesAsync(primary);
         }
     }
 }
