@@ -110,7 +110,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
                 _logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _ports, _kubelets, _timings,
                 point => _watches.Own(_memberships.StoreAsync(point)), _logger);
             StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
-            Incarnation resumes = _memberships.TakeOver(keepsEnded: options.HandsOver);
+            Incarnation resumes = _memberships.TakeOver(member => options.HandsOver || _holders.Living(member).Length > 0);
             ClusterNode node = NodeFactory.Make(
                 options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox,
                 resumes, _memberships.Point);

@@ -49,15 +49,15 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
     public RestartPoint? Point { get; private set; }
 
     /// <summary>Takes over what the former daemon left. To be called once, with the data folder locked.</summary>
-    /// <param name="keepsEnded">Whether members count whose process has ended: their holders may wait for a successor.</param>
+    /// <param name="keepsEnded">Whether a member counts whose process has ended: its holders may wait for a successor.</param>
     /// <returns>The incarnation to resume; none if there is nothing to keep, or it is of another boot or folder.</returns>
-    public Incarnation TakeOver(bool keepsEnded = false)
+    public Incarnation TakeOver(Predicate<MemberId>? keepsEnded = null)
     {
         lock (_gate)
         {
             if (Read() is { } found && IsOwn(found)
                 && (found.IsAnnounced || found.Services.Count > 0
-                    || found.Members.Any(member => keepsEnded || IsRunning(member))))
+                    || found.Members.Any(member => IsRunning(member) || keepsEnded?.Invoke(new(member.Member)) == true)))
             {
                 (_kept.Incarnation, _kept.IsAnnounced) = (found.Incarnation, found.IsAnnounced);
                 _kept.Members.AddRange(found.Members);
