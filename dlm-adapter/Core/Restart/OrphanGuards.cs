@@ -15,6 +15,9 @@ internal sealed class OrphanGuards(Registrations registrations)
 
     public bool IsOwnRegistered => _own?.Ticket is { IsRegistered: true };
 
+    /// <summary>The own guard's first registration is yet to be asked for.</summary>
+    public bool IsOwnUntried => _own is { Ticket: null };
+
     /// <summary>Whether a registration or a release is under way.</summary>
     public bool IsCalling => _all.Exists(guard => registrations.IsCalling(guard.Registration));
 
@@ -39,6 +42,9 @@ internal sealed class OrphanGuards(Registrations registrations)
 
     /// <summary>The file has this record now.</summary>
     public void NoteWritten(MemberRecord record) => _own?.IsRecorded = record.Guards.Contains(_own.Name);
+
+    /// <summary>There is no file any more. A guard that no successor finds stalls the lock space, but loses no orphan (S3).</summary>
+    public void NoteUnwritable() => _own?.IsRecorded = true;
 
     /// <summary>Registers the own guard once the file names it. False if that has failed; the next call tries again.</summary>
     public bool TryRegisterOwn(SuccessionMutations mutations)

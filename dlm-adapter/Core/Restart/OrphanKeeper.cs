@@ -10,7 +10,7 @@ namespace Cluster.Locks.Hosting;
 /// Invariants: the record names a guard from before its registration until after its release, so the next lockd finds every
 /// guard, whenever this one is killed. A former guard is released only when the orphans are restored and the own guard is
 /// registered, or when they are given up. A record that lags may bring back an orphan that was given up; it yields to any later
-/// grant.
+/// grant. A record that can't be written is deleted, and the guard is registered all the same.
 /// </para>
 /// </summary>
 internal sealed class OrphanKeeper(
@@ -158,6 +158,7 @@ internal sealed class OrphanKeeper(
         else if (_phase == Phase.Serving && _orphans.Length > 0)
         {
             (_mustWrite, _retry) = (true, Pause(SuccessionPause.Retry));
+            _guards.NoteUnwritable();
         }
     }
 
@@ -212,7 +213,7 @@ internal sealed class OrphanKeeper(
     private void AdvanceGuards()
     {
         bool hasOrphans = _orphans.Length > 0;
-        if (hasOrphans && _retry is null && !_guards.TryRegisterOwn(mutations))
+        if (hasOrphans && (_retry is null || _guards.IsOwnUntried) && !_guards.TryRegisterOwn(mutations))
         {
             _retry = Pause(SuccessionPause.Retry);
         }

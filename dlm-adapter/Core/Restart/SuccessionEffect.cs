@@ -25,7 +25,7 @@ internal abstract record SuccessionEffect
     /// <summary>Passes the member's orphans to <see cref="Succession.OrphansListed"/>, unless the member has ended.</summary>
     public sealed record ListOrphans : SuccessionEffect;
 
-    /// <summary>Replaces the member record as a whole. It is answered.</summary>
+    /// <summary>Replaces the member record as a whole, or deletes it if that fails. It is answered.</summary>
     public sealed record WriteRecord(MemberRecord Record) : SuccessionEffect;
 
     /// <summary>Deletes the member record.</summary>

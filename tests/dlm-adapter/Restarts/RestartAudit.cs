@@ -38,11 +38,15 @@ internal static class RestartAudit
             .. holders.Where(holder => holder.Key.IsGuard)
                 .Select(holder => new OrphanGuard(holder.Member.Value, holder.Key.Process.Id, holder.Key.Process.StartTicks)),
         ];
-        Require(!guards.Except(world.MemberFile?.Guards ?? []).Any(), "L6: clusterd has a guard that no successor would release");
+        Require(
+            world.WasMemberFileLost || !guards.Except(world.MemberFile?.Guards ?? []).Any(),
+            "L6: clusterd has a guard that no successor would release");
         if (world.IsOrphanPromised)
         {
             Require(guards.Length > 0, "S3: the orphan has no guard");
-            Require(world.MemberFile is { Orphans.Length: > 0 }, "S3: the member record lacks the orphan");
+            Require(
+                world.MemberFile is { Orphans.Length: > 0 } || (world.MemberFile is null && world.WasMemberFileLost),
+                "S3: the member record lacks the orphan");
         }
     }
 
@@ -70,6 +74,8 @@ internal static class RestartAudit
 
     // Without the record only the client can end the wait: by a report, or by its exit if it has never known that member.
     private static bool MayBeAwaited(RestartWorld world, SimulatedHolder holder) =>
-        world.WasRecordLost && world.Client.IsAlive
-        && (world.Client.WillReportOn(holder.Member) || holder.Key.Origin != MemberId.None);
+        holder.Key.IsGuard
+            ? world.WasMemberFileLost
+            : world.WasRecordLost && world.Client.IsAlive
+                && (world.Client.WillReportOn(holder.Member) || holder.Key.Origin != MemberId.None);
 }

@@ -57,6 +57,9 @@ internal sealed class RestartWorld
 
     public bool WasRecordLost { get; private set; }
 
+    /// <summary>A write of the member record has failed, which deletes it.</summary>
+    public bool WasMemberFileLost { get; set; }
+
     /// <summary>The orphan has been recorded and guarded, and must last until it is purged.</summary>
     public bool IsOrphanPromised { get; private set; }
 
@@ -100,7 +103,7 @@ internal sealed class RestartWorld
     {
         step.Take();
         Server?.TakeEffects();
-        IsOrphanPromised |= !_isPurged && Group.LockFrom == Group.Running && MemberFile is { Orphans.Length: > 0 }
+        IsOrphanPromised |= !_isPurged && Group.LockFrom == Group.Running && (MemberFile is { Orphans.Length: > 0 } || WasMemberFileLost)
             && Array.Exists(Daemon.Table.All, holder => holder.Key.IsGuard);
     }
 

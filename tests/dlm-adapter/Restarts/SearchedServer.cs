@@ -229,6 +229,11 @@ internal sealed class SearchedServer
     {
         _world.Left.Failures--;
         _pending.RemoveAll(each => ReferenceEquals(each, effect));
+        if (effect is SuccessionEffect.WriteRecord)
+        {
+            (_world.MemberFile, _world.WasMemberFileLost) = (null, true);
+        }
+
         Core.Answered(effect, "it has failed");
     }
 

@@ -57,6 +57,28 @@ public sealed class OrphanRestartTests
         Assert.Single(await (await cluster[0].ConnectAsync(space: space)).GetOrphansAsync());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_folder_without_room_for_a_new_file_gives_no_orphan_away(bool keepsRecord)
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        string record = $"{cluster[0].Socket}.s.member";
+        await Eventually.Holds(() => File.Exists(record), "the record");
+        Directory.CreateDirectory($"{record}.new");
+        if (!keepsRecord)
+        {
+            File.Delete(record);
+        }
+
+        await cluster[0].LeaveOrphanAsync("r");
+        await cluster[0].StopAsync(isKilled: false);
+
+        Assert.Equal(1, cluster[0].Daemon.Holders);
+        MemberRecord? left = new ReplayFiles(cluster[0].Socket, cluster[0].Logger).LoadRecords().GetValueOrDefault("s");
+        Assert.Equal(keepsRecord ? 1 : null, left?.Orphans.Length);
+    }
+
     [Fact]
     public async Task An_orphan_that_is_not_recorded_yet_survives_the_end_of_its_member()
     {

@@ -58,11 +58,19 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
         return records;
     }
 
-    /// <summary>Replaces the record as a whole. False: the former one stays.</summary>
+    /// <summary>Replaces the record as a whole. False: there is none, because an outdated one would give orphans away.</summary>
     public bool TrySave(MemberRecord record)
     {
         string path = _files.PathOf(SpaceFile.Member, record.Space), draft = AtomicFile.DraftOf(path);
-        return Change(path, () =>
+        if (Change(path, Replace) || (File.Exists(path) && Change(path, Overwrite)))
+        {
+            return true;
+        }
+
+        Delete(SpaceFile.Member, record.Space);
+        return false;
+
+        void Replace()
         {
             using (FileStream file = SocketFiles.CreatePrivate(draft))
             {
@@ -70,7 +78,14 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
             }
 
             AtomicFile.Commit(draft, path, Durability.Unsynced);
-        });
+        }
+
+        // A full file system still has the blocks of the former record. What stays behind the new one is never read.
+        void Overwrite()
+        {
+            using FileStream file = new(path, FileMode.Open, FileAccess.Write);
+            record.Write(file);
+        }
     }
 
     public void Delete(SpaceFile kind, string space) => Change(_files.PathOf(kind, space), () => _files.Delete(kind, space));
