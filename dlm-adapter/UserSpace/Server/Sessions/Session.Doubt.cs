@@ -20,6 +20,9 @@ internal sealed partial class Session
     /// <summary>It was restored, and its client has not replayed since: the client may or may not use its locks.</summary>
     public bool IsInDoubt => _isInDoubt;
 
+    /// <summary>When it was restored, by <see cref="Environment.TickCount64"/>.</summary>
+    public long RestoredAtMs { get; private set; }
+
     public SessionName Name => new(Space.Id, Number);
 
     /// <summary>While it is in doubt: the name under which its client releases it.</summary>
@@ -57,7 +60,7 @@ internal sealed partial class Session
     /// <summary>Takes the recorded locks. Under the gate, while the core takes replays.</summary>
     public void Restore(SpaceRecord record, RecordedSession entry, Task recovered)
     {
-        (Record, _mastered) = (new SessionRecord(record, entry), recovered);
+        (Record, _mastered, RestoredAtMs) = (new SessionRecord(record, entry), recovered, Environment.TickCount64);
         _isInDoubt = _wasAttached = true;
         _unasked = [];
         foreach ((int slot, RecordedLock recorded) in record.Read(grants => grants.Place(entry)))
@@ -94,6 +97,22 @@ internal sealed partial class Session
         {
             _ticket = ticket;
             return null;
+        }
+    }
+
+    /// <summary>
+    /// Starts the holder timeout of a session in doubt whose client should come back. A caller with a key need not before it has
+    /// finished its work. A paused process has lost nothing yet, so it must not cost its node the power (L8).
+    /// </summary>
+    public void EvictIfOverdue()
+    {
+        bool isSpared = (Key != 0 && Links is null) || (space.Settings.Holders.Action == LateHolder.Fence && client.IsPaused());
+        lock (Space.Gate)
+        {
+            if (_isInDoubt && !isSpared)
+            {
+                Evict();
+            }
         }
     }
 

@@ -20,6 +20,8 @@ internal sealed partial class Session
     /// <summary>Whether the session has a share in a registration, idle or not.</summary>
     public bool HasTicket => _ticket is not null;
 
+    public bool HasHolderTimeout => _hasHolderTimeout;
+
     /// <summary>
     /// If the session has no lock, and has ended or had none at the previous call either: returns the ticket, unless it can be
     /// kept as idle.

@@ -39,12 +39,7 @@ internal sealed class SessionRunner(
     /// <summary>Serves an open session that is in doubt, once its process is registered or the session has ended.</summary>
     public Task RunRestoredAsync(Session session)
     {
-        // A caller with a key need not come back before it has finished its work.
-        if (session.Key == 0 || session.Links is not null)
-        {
-            session.Evict();
-        }
-
+        session.EvictIfOverdue();
         return RunToEndAsync(session, connection: null);
     }
 

@@ -38,11 +38,12 @@ internal sealed class SessionWatch(
         }
     }
 
-    // A caller with a key need not come back before it has finished its work.
+    // A caller with a key need not come back before it has finished its work. Any other that runs replays at once, if it can.
     private static bool KeepsLostLocks(Session session) =>
-        session is { IsEnded: true, IsHandedOver: false, Key: 0, Client.RemoteName: null }
-        && Environment.TickCount64 - session.EndedAtMs >= KeptMs
-        && session.HoldsAny;
+        session is ({ IsEnded: true } or { IsInDoubt: true }) and { IsHandedOver: false, Key: 0, Client.RemoteName: null }
+        && Environment.TickCount64 - (session.IsEnded ? session.EndedAtMs : session.RestoredAtMs) >= KeptMs
+        && session.HoldsAny
+        && (session.IsEnded || !session.Client.IsPaused());
 
     private void Check(ExitWatch exits)
     {
@@ -53,6 +54,11 @@ internal sealed class SessionWatch(
         foreach (Session session in open.Where(each => each.HasTicket))
         {
             session.ReturnTicketIfIdle();
+            if (session is { IsInDoubt: true, HasHolderTimeout: false })
+            {
+                session.EvictIfOverdue();
+            }
+
             if (ended.Contains(session.Process))
             {
                 session.StopReceiving();
