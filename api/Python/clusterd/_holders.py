@@ -37,13 +37,19 @@ class Holders:
         with self._gate:
             self._used.pop(identity(welcome), None)
         if not is_confirmed and welcome.number("holder_scope"):
+            self._unheard[identity(welcome)] = path, space
             with contextlib.suppress(RuntimeError):  # Without a thread, the exit of the process releases it.
                 _thread.start_new_thread(STARTS.of(self._report, path, space, welcome, os.getpid()), ())
+
+    def owes_report(self, path: str, space: bytes) -> bool:
+        """Whether a lockd may have restored locks that this process has released, and has not heard of that yet."""
+        return (path, space) in self._unheard.copy().values()
 
     def _reset(self) -> None:
         self._process = os.getpid()
         self._gate = threading.RLock()
         self._used: dict[tuple[int, int], tuple[bytes, Message]] = {}
+        self._unheard: dict[tuple[int, int], tuple[str, bytes]] = {}
 
     def _is_last(self, space: bytes, welcome: Message) -> bool:
         # A member also protects the sessions that it has restored from the earlier members of its node and lock space.
@@ -69,13 +75,15 @@ class Holders:
                     return
                 lockd.read()
                 if lockd.received and (answer := lockd.received[0]).kind == "HolderReleased":
+                    self._unheard.pop(identity(welcome), None)
                     if answer.number("is_done"):
                         return
                     was_declined = True
             if self._report_to_stopping_daemon(space, welcome):
+                self._unheard.pop(identity(welcome), None)
                 return
             time.sleep(pause)
-            pause = min(2 * pause, 1.0)
+            pause = min(2 * pause, 1.0 if was_declined else 0.2)
 
     def _report_to_stopping_daemon(self, space: bytes, welcome: Message) -> bool:
         # No lockd will come, and without the release the node would be fenced. It covers all sessions, so none may be added.

@@ -21,6 +21,7 @@ _ANSWERED = 1
 _LOCKS_PER_REPLAY = 100
 _MAX_KEPT = 8000  # So many fit in a message.
 _REPORT_S = 2.0
+_OWN_REPORT_S = 1.0
 _PAUSE_S = 0.05
 _LENT_S = 0.005
 _TICK_S = 0.25
@@ -96,6 +97,9 @@ class Session:
             link, answer = yield from self._greet(None, float("inf"))
             if answer.kind == "Welcome":
                 self._begin(answer)
+                until = time.monotonic() + _OWN_REPORT_S
+                while HOLDERS.owes_report(self._path, self._space) and time.monotonic() < until:
+                    yield _PAUSE_S  # A try would meet a lock that this process has released.
                 self.table.attach(link, [])
                 return
             self.problem = answer.text("reason")

@@ -89,6 +89,16 @@ class LockTests(unittest.TestCase):
             self.assertFalse(rival.done())
         self.assertGreater(rival.result(DEADLINE), held.token)
 
+    def test_a_try_sees_a_release_during_a_restart(self):
+        for how in (signal.SIGTERM, signal.SIGKILL):
+            held = self.here.locks.acquire("job")
+            self.here.stop(how)
+            held.release()
+            time.sleep(2)  # The reports of the release pause longest by then.
+            self.here.start()
+
+            self.here.locks.acquire("job", timeout=0).release()
+
     def test_bad_requests_and_outages_are_no_conflicts(self):
         self.assertRaises(ValueError, self.here.locks.acquire, "ä" * 33)
         self.assertRaises(ValueError, self.here.locks.acquire, "job", timeout=-1)
