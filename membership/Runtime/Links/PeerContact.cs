@@ -11,6 +11,9 @@ internal sealed class PeerContact
     // A peer that is refused tries again several times a second.
     private const long RefusalLastsMs = 5000;
 
+    // The connections of a process that has ended are refused once, as its successor joins. That is no fault.
+    private const long RefusalRepeatsMs = 100;
+
     private long _lastMs = Never;
     private long _sinceMs = Never;
     private volatile Refusal? _refusal;
@@ -29,7 +32,8 @@ internal sealed class PeerContact
         Volatile.Write(ref _lastMs, nowMs);
     }
 
-    public void Refused(long nowMs, string reason) => _refusal = new Refusal(nowMs, reason);
+    public void Refused(long nowMs, string reason) =>
+        _refusal = new Refusal(_refusal is { } last && nowMs - last.AtMs < RefusalLastsMs ? last.SinceMs : nowMs, nowMs, reason);
 
     /// <summary>The time since the last message; null if none came.</summary>
     public TimeSpan? SilentFor(long nowMs) => Age(Volatile.Read(ref _lastMs), nowMs);
@@ -38,10 +42,13 @@ internal sealed class PeerContact
     public TimeSpan? HeardFor(long nowMs) => Age(Volatile.Read(ref _sinceMs), nowMs);
 
     /// <summary>Why its connections are being refused; null if they are not.</summary>
-    public string? RefusalAt(long nowMs) => _refusal is { } last && nowMs - last.AtMs < RefusalLastsMs ? last.Reason : null;
+    public string? RefusalAt(long nowMs) =>
+        _refusal is { } last && nowMs - last.AtMs < RefusalLastsMs && last.AtMs - last.SinceMs >= RefusalRepeatsMs
+            ? last.Reason
+            : null;
 
     private static TimeSpan? Age(long atMs, long nowMs) =>
         atMs == Never ? null : TimeSpan.FromMilliseconds(Math.Max(0, nowMs - atMs));
 
-    private sealed record Refusal(long AtMs, string Reason);
+    private sealed record Refusal(long SinceMs, long AtMs, string Reason);
 }
