@@ -57,13 +57,20 @@ internal static class DataDirectory
             WriteDurably(path, mark);
         }
 
-        string found = BoundedFile.ReadText(path, FileLimit.Record);
-        if (found != mark)
+        if (RefusalOfMark(directory, clusterId, self.Id) is { } refusal)
         {
-            throw new InvalidOperationException(
-                $"{directory} belongs to {found.TrimEnd().Replace('\n', ' ')}, but cluster={clusterId} node={self.Id.Value} was configured; "
-                + "give each node of each cluster a folder of its own, or correct the configuration");
+            throw new InvalidOperationException(refusal);
         }
+    }
+
+    /// <summary>Why the folder's mark is not this node's; null if it is.</summary>
+    /// <exception cref="IOException">It has none.</exception>
+    public static string? RefusalOfMark(string directory, string clusterId, NodeId self)
+    {
+        string found = BoundedFile.ReadText(Path.Combine(directory, MarkName), FileLimit.Record);
+        return found == MarkOf(clusterId, self) ? null
+            : $"{directory} belongs to {found.TrimEnd().Replace('\n', ' ')}, but cluster={clusterId} node={self.Value} was configured; "
+                + "give each node of each cluster a folder of its own, or correct the configuration";
     }
 
     /// <summary>Why no daemon starts on a folder any more; null when one does.</summary>

@@ -9,6 +9,10 @@ public static class DataFolders
     public static (string Cluster, uint Node)? OwnerOf(string directory) =>
         DataDirectory.OwnerOf(directory) is { } owner ? (owner.ClusterId, owner.Node.Value) : null;
 
+    /// <summary>Why a data folder is not this node's; null if it is, or if that can't be read.</summary>
+    public static string? OwnerRefusal(string directory, string cluster, uint node) =>
+        Linux.BestEffort.Read(() => DataDirectory.RefusalOfMark(directory, cluster, new(node)));
+
     /// <summary>Why a cluster's data folder can't be used with this engine; null if it can, or is another's.</summary>
     public static string? EngineRefusal(string directory, string cluster, Consensus.ConsensusEngine engine)
     {

@@ -43,6 +43,13 @@ public sealed partial class NodeRuntime
         return refusal;
     }
 
+    /// <summary>Open connections outlast the certificates that they were made with, but not a restart.</summary>
+    /// <returns>Why the next daemon would reach no peer with the files as they are now; null if nothing shows that.</returns>
+    public async Task<RestartRefusal?> CheckCertificatesAsync() =>
+        await _links.TryCertificatesAsync().ConfigureAwait(false) is { } problem
+            ? new RestartRefusal($"{problem}; correct the files of peerTls on both nodes")
+            : null;
+
     /// <summary>Takes <see cref="PrepareRestartAsync"/> back.</summary>
     public void CallRestartOff()
     {

@@ -58,6 +58,17 @@ internal sealed partial class Daemon
             errors.Add($"{_configuration.File}: {refusal}");
         }
 
+        // Only warnings, because a file may be checked on another machine than its own.
+        if (DataFolders.OwnerRefusal(_configuration.DataDirectory, _configuration.Cluster, _configuration.Self.Id) is { } foreign)
+        {
+            warnings.Add($"{_configuration.File}: a start on this machine would fail: {foreign}");
+        }
+
+        if (await new Prerequisites(_configuration, _means).MissingAsync().ConfigureAwait(false) is { } absent)
+        {
+            warnings.Add($"{_configuration.File}: a start on this machine would wait for {absent}");
+        }
+
         foreach (FenceDevice device in _configuration.Devices)
         {
             FenceDeviceFindings findings = await _fencing.Registry.CheckExistingAsync(device, _fencing.Secrets, CancellationToken.None).ConfigureAwait(false);

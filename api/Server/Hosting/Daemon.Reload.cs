@@ -30,7 +30,9 @@ internal sealed partial class Daemon
     {
         try
         {
-            Daemon daemon = Create(load(), means);
+            // The file may have been saved again since the former daemon accepted it.
+            DaemonConfiguration next = load();
+            Daemon daemon = Restarter.ChangeOf(former, next) is { } change ? throw new IOException(change) : Create(next, means);
             daemon._former = former;
             return daemon;
         }

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Api.Server.Hosting;
 
-/// <summary>SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once. SIGUSR2 asks for a restart in place.</summary>
+/// <summary>SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once. SIGUSR2 and SIGHUP ask for a restart in place.</summary>
 internal sealed class StopSignals : IDisposable
 {
     /// <summary>Whoever ends a process and its group, as <c>timeout</c> does, signals the process twice at once: that is one wish.</summary>
@@ -16,23 +16,21 @@ internal sealed class StopSignals : IDisposable
     private readonly PosixSignalRegistration _term;
     private readonly PosixSignalRegistration _interrupt;
     private readonly PosixSignalRegistration _user;
+    private readonly PosixSignalRegistration _hangUp;
 
     public StopSignals(TimeProvider time)
     {
         _time = time;
         _term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Take);
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Take);
-        _user = PosixSignalRegistration.Create(SigUsr2, context =>
-        {
-            context.Cancel = true;
-            RestartAsked?.Invoke();
-        });
+        _user = PosixSignalRegistration.Create(SigUsr2, AskForRestart);
+        _hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, AskForRestart);
     }
 
     /// <summary>Completes with the first signal.</summary>
     public Task Stop => _stop.Task;
 
-    /// <summary>Called for each SIGUSR2.</summary>
+    /// <summary>Called for each SIGUSR2 and SIGHUP.</summary>
     public Action? RestartAsked { get; set; }
 
     /// <summary>Signalled with the second.</summary>
@@ -43,6 +41,7 @@ internal sealed class StopSignals : IDisposable
         _term.Dispose();
         _interrupt.Dispose();
         _user.Dispose();
+        _hangUp.Dispose();
         _hurry.Dispose();
     }
 
@@ -54,6 +53,12 @@ internal sealed class StopSignals : IDisposable
         {
             _hurry.Cancel();
         }
+    }
+
+    private void AskForRestart(PosixSignalContext context)
+    {
+        context.Cancel = true;
+        RestartAsked?.Invoke();
     }
 
     private void Take(PosixSignalContext context)

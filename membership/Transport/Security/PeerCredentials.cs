@@ -10,6 +10,7 @@ namespace Cluster.Transport.Security;
 public sealed class PeerCredentials
 {
     private readonly FilesInUse<LoadedCredentials> _loaded;
+    private readonly LoadedCredentials _first;
     private readonly TimeProvider _time;
 
     private PeerCredentials(PeerTlsFiles files, PeerName self, TimeProvider time, Action<CredentialsChange>? changed)
@@ -21,6 +22,7 @@ public sealed class PeerCredentials
         {
             Changed = problem => changed?.Invoke(new CredentialsChange(NotAfter, problem)),
         };
+        _first = Current();
     }
 
     /// <summary>Whose they are.</summary>
@@ -28,6 +30,9 @@ public sealed class PeerCredentials
 
     /// <summary>The moment from which the present certificate is not good any more.</summary>
     public DateTimeOffset NotAfter => Current().NotAfter;
+
+    /// <summary>Whether other files are in use than at first.</summary>
+    public bool HaveChanged => Current() != _first;
 
     /// <summary>Reads and checks the files.</summary>
     /// <param name="files">The files.</param>

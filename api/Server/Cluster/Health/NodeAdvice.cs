@@ -33,7 +33,7 @@ internal static class NodeAdvice
                     "its lease has expired, and no lock space waits for it; it has no fence device, so it may still run",
                     $"bring {node.Name} back. If it can't join or is gone for good, then, {Confirm(node)}");
             }
-            else if ((Of(node, operation, isAwaited, now) ?? Suspect(node, view)) is { } item)
+            else if ((Of(node, operation, isAwaited, now, view.ToleranceMs) ?? Suspect(node, view)) is { } item)
             {
                 yield return item;
             }
@@ -62,7 +62,7 @@ internal static class NodeAdvice
     }
 
     private static AttentionDocument? Of(
-        NodeDocument node, FenceOperationDocument? operation, bool isAwaited, DateTime now) => node switch
+        NodeDocument node, FenceOperationDocument? operation, bool isAwaited, DateTime now, long toleranceMs) => node switch
         {
             // A daemon replays its log only as far as a leader confirms it: until then, members look as if they never joined.
             { State: NodeState.Absent, Stale: false } => Advice.Warning(
@@ -127,7 +127,8 @@ internal static class NodeAdvice
                 node.Name,
                 $"clusterd on {node.Name} is restarting",
                 "its lock managers keep their locks, and grant nothing meanwhile",
-                $"wait: unless it is back within {(node.Suspect?.WaitMs ?? grace) / 1000} s, {node.Name} is declared down")
+                $"wait: unless it is back within {(node.Suspect?.WaitMs ?? Math.Max(grace, toleranceMs)) / 1000} s, "
+                + $"{node.Name} is declared down")
                 .InProgress(),
             _ => null,
         };

@@ -35,5 +35,5 @@ internal sealed class OwnProgram
     /// <summary>To be called on the main thread, once the handlers are registered and before other threads are started.</summary>
     public static void AcceptSignals() => _ = Libc.pthread_sigmask(Libc.SIG_UNBLOCK, StopSignalSet(), before: default);
 
-    private static ulong[] StopSignalSet() => Libc.SignalSet([Libc.SIGINT, Libc.SIGUSR2, Libc.SIGTERM]);
+    private static ulong[] StopSignalSet() => Libc.SignalSet([Libc.SIGHUP, Libc.SIGINT, Libc.SIGUSR2, Libc.SIGTERM]);
 }

@@ -36,7 +36,8 @@ internal static class RestartClient
         catch (Exception e) when (e is IOException or SocketException)
         {
             return new(
-                $"can't reach clusterd on {socket}: {e.Message}; check that it runs, and run this as root or as its user",
+                $"can't reach clusterd on {socket}: {e.Message}; check that it runs, and run this as root or as its user. "
+                + "After a change of members.socket, stop clusterd and start it instead",
                 IsTemporary: true);
         }
     }

@@ -33,9 +33,38 @@ internal sealed partial class Restarter(
         }
     }
 
-    /// <summary>Checks everything once more and announces the restart anew, so that its grace begins again.</summary>
+    /// <summary>
+    /// Announces the restart anew, so that its grace begins again. The file is not read again: a refusal now ends the daemon,
+    /// whereas the next one goes back from a bad file.
+    /// </summary>
     /// <returns>False if it is refused after all.</returns>
-    public async Task<bool> RenewAsync() => await PrepareAsync(isDry: false).ConfigureAwait(false) is null;
+    public async Task<bool> RenewAsync()
+    {
+        RestartRefusal? refusal =
+            await _runtime!.PrepareRestartAsync(configuration.RestartGrace, isDry: false).ConfigureAwait(false);
+        if (refusal is not null)
+        {
+            LogRefused(log, refusal.Reason);
+        }
+
+        return refusal is null;
+    }
+
+    /// <summary>Why a daemon with the next configuration could not resume; null if it could.</summary>
+    public static string? ChangeOf(DaemonConfiguration former, DaemonConfiguration next)
+    {
+        if ((next.Cluster, next.Self.Id) != (former.Cluster, former.Self.Id))
+        {
+            return $"cluster or node has changed in {former.File}, and no longer fits the data folder; put it back";
+        }
+
+        string? changed = next.DataDirectory != former.DataDirectory ? "dataDirectory"
+            : next.Engine != former.Engine ? "consensus.engine"
+            : next.MemberSocket != former.MemberSocket ? "members.socket"
+            : NodeGuard.Describe(next) != NodeGuard.Describe(former) ? "watchdog or poisonPill"
+            : null;
+        return changed is null ? null : $"{changed} has changed in {former.File}; stop clusterd and start it instead";
+    }
 
     private async Task<RestartRefusal?> AnswerAsync(Task before, bool isDry)
     {
@@ -78,6 +107,7 @@ internal sealed partial class Restarter(
         NodeRuntime runtime = _runtime!;
         RestartRefusal? refusal = await CheckLevelAsync(next).ConfigureAwait(false)
             ?? guard?.CheckNextProgram(next)
+            ?? await runtime.CheckCertificatesAsync().ConfigureAwait(false)
             ?? await runtime.PrepareRestartAsync(configuration.RestartGrace, isDry: true).ConfigureAwait(false)
             ?? await WaitForWatchdogAsync().ConfigureAwait(false)
             ?? (isDry ? null : await runtime.PrepareRestartAsync(configuration.RestartGrace, isDry).ConfigureAwait(false));
@@ -135,12 +165,6 @@ internal sealed partial class Restarter(
                 + "newer release only after the upgrade");
         }
 
-        string? changed = (next.Cluster, next.Self.Id) != (configuration.Cluster, configuration.Self.Id) ? "cluster or node"
-            : next.DataDirectory != configuration.DataDirectory ? "dataDirectory"
-            : next.Engine != configuration.Engine ? "consensus.engine"
-            : next.MemberSocket != configuration.MemberSocket ? "members.socket"
-            : NodeGuard.Describe(next) != NodeGuard.Describe(configuration) ? "watchdog or poisonPill"
-            : null;
-        return changed is null ? null : new($"{changed} has changed in {configuration.File}; stop clusterd and start it instead");
+        return ChangeOf(configuration, next) is { } change ? new(change) : null;
     }
 }

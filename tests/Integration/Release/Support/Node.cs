@@ -129,10 +129,10 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
         await StartLockdAsync();
     }
 
-    public async Task RestartDaemonBySignalAsync()
+    public async Task RestartDaemonBySignalAsync(string signal = "USR2")
     {
         int starts = Daemon!.Starts;
-        await Daemon.SignalAsync("USR2");
+        await Daemon.SignalAsync(signal);
         await Eventually.Holds(() => Daemon.Starts > starts, "the daemon to serve again", () => Tails);
         await UntilMemberAsync();
     }

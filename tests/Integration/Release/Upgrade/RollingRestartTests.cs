@@ -20,7 +20,7 @@ public sealed class RollingRestartTests
         foreach (Node node in cluster.Nodes)
         {
             await cluster.KeepLocksAsync(node, node.RestartDaemonInPlaceAsync);
-            await cluster.KeepLocksAsync(node, node.RestartDaemonBySignalAsync);
+            await cluster.KeepLocksAsync(node, () => node.RestartDaemonBySignalAsync());
         }
 
         await cluster.StopAndAuditAsync();

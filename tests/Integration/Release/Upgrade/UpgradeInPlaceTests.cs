@@ -1,5 +1,6 @@
 using Cluster.Membership;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
 
@@ -43,6 +44,12 @@ public sealed class UpgradeInPlaceTests
         Assert.Matches(
             raisesLevel ? "held by ann.*all nodes support" : "held by ann.*no node supports a higher one",
             await first.CtlAsync("upgrade", "status"));
+        if (release == ReleaseHistory.Latest)
+        {
+            await KillLockdAsync(cluster, first, released);
+            await KillLockdAsync(cluster, first, ProgramSet.Current);
+        }
+
         await ChangeAsync(cluster, first, released);
         await ChangeAsync(cluster, first, ProgramSet.Current);
         Assert.Matches(
@@ -73,6 +80,18 @@ public sealed class UpgradeInPlaceTests
         await cluster.KeepLocksAsync(node, () => node.UpgradeInPlaceAsync(next));
         Assert.NotEqual(before, await BuildOfAsync(node));
     }
+
+    /// <summary>The other release's lockd must restore the locks from the files, before their holder has replayed them.</summary>
+    private static Task KillLockdAsync(WorkingCluster cluster, Node node, ProgramSet next) =>
+        cluster.KeepLocksAsync(node, async () =>
+        {
+            await node.Lockd!.KillAsync();
+            node.Programs = node.Programs with { Lockd = next.Lockd };
+            await node.StartLockdAsync();
+            string restored = $"locks of process {node.Workload!.ProcessId} in {LocalCluster.UserSpaceSpace} as session";
+            await Eventually.Holds(
+                () => node.Lockd.Tail.Contains(restored, StringComparison.Ordinal), "the recorded locks", () => node.Tails);
+        });
 
     private static async Task<string> BuildOfAsync(Node node) => (await node.GetTextAsync("/metrics")).Split('\n')
         .Single(line => line.StartsWith("cluster_build_info{", StringComparison.Ordinal));

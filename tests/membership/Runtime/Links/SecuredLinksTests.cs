@@ -36,6 +36,32 @@ public sealed class SecuredLinksTests : IDisposable
         Assert.Contains(cluster[1].Log.Lines, line => line.Contains("Peer links use mutual TLS", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("ca", false, false)]
+    [InlineData("other-ca", false, true)]
+    [InlineData("other-ca", true, true)]
+    public async Task No_restart_is_begun_with_files_that_would_cut_the_node_off(string signer, bool trustsBoth, bool isRefused)
+    {
+        await using var cluster = new TestCluster();
+        Authority("ca");
+        Authority("other-ca");
+        Array.ForEach([.. cluster.Nodes], node => Secure(node, "ca"));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilUpAsync()));
+        (PeerTlsFiles own, DateTimeOffset? before) = (cluster[3].Options.PeerTls!, cluster[3].Runtime.PeerCertificateNotAfter);
+        string former = trustsBoth ? File.ReadAllText(own.Authority) : "", next = Path.Combine(_root, "next");
+        CertificateFolder.IssueNode(Path.Combine(_root, signer), next, "n3", [], 100, DateTimeOffset.UtcNow);
+
+        File.Copy(Path.Combine(next, "n3.crt"), own.Certificate, overwrite: true);
+        File.Copy(Path.Combine(next, "n3.key"), own.Key, overwrite: true);
+        File.WriteAllText(own.Authority, former + File.ReadAllText(Path.Combine(_root, signer, "ca.crt")));
+        await Eventually.Holds(() => cluster[3].Runtime.PeerCertificateNotAfter != before, "the new files to be in use");
+
+        Membership.RestartRefusal? refusal = await cluster[3].Runtime.CheckCertificatesAsync();
+        Assert.Equal(isRefused, refusal?.Reason.Contains("not signed by this cluster's CA", StringComparison.Ordinal) == true);
+        Assert.Equal(isRefused, refusal is not null);
+    }
+
     [Fact]
     public async Task A_plain_node_among_secured_ones_is_told_so_by_both_logs_and_warns_of_itself()
     {
