@@ -5,7 +5,8 @@ namespace Cluster.Simulation.Tests;
 /// <summary>Each exception to L7 excuses what it names, and no more.</summary>
 public sealed class OracleTests
 {
-    private static readonly MachineObservation s_blocked = new("blocked") { SaysHealthy = false, ShowsWayOut = true };
+    private static readonly string[] s_everyCause = [.. Enum.GetValues<Excuse>().SelectMany(WaysOut.CausesOf)];
+    private static readonly MachineObservation s_blocked = new("blocked") { SaysHealthy = false, Advises = s_everyCause };
     private static readonly MachineObservation s_idle = s_blocked with { Name = "idle", TakesLocks = true };
     private static readonly MachineObservation s_busy = s_idle with { Name = "busy", RunsService = true };
     private static readonly MachineObservation s_hung = new("hung") { Fault = FaultKind.Hang, FaultLasts = true };
@@ -15,6 +16,16 @@ public sealed class OracleTests
     {
         AssertExcused(Excuse.NoMajority, s_blocked, s_hung, new("stopped") { IsStopped = true });
         AssertBreach(Breach.LocksBlocked, s_blocked, s_hung, s_blocked with { IsDrained = true });
+    }
+
+    [Fact]
+    public void Advice_on_something_else_is_no_way_out()
+    {
+        MachineObservation stopped = new("stopped") { IsStopped = true };
+
+        AssertBreach(Breach.NoWayOut, s_blocked with { Advises = ["fence-degraded", "service-waiting"] }, s_hung, stopped);
+        AssertExcused(Excuse.NoMajority, s_blocked with { Advises = ["no-quorum"] }, s_hung, stopped);
+        Assert.Empty(s_everyCause.Except(Api.Contract.AttentionCauses.All));
     }
 
     [Fact]
@@ -185,7 +196,7 @@ public sealed class OracleTests
         AssertBreach(Breach.WrongPowerOff, slow with { WasPoweredOff = true }, s_idle, s_idle);
         AssertExcused(
             Excuse.InMaintenance,
-            slow with { OwnerlessLock = "a", SaysHealthy = false, ShowsWayOut = true },
+            slow with { OwnerlessLock = "a", SaysHealthy = false, Advises = s_everyCause },
             s_idle,
             s_hung with { IsInMaintenance = true });
     }

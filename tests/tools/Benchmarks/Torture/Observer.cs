@@ -112,7 +112,7 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                     && !journal.Has(name, "boot", journal.FirstFault ?? 0),
                 RunsService = journal.Has(name, $"use {Journal.Service}", since),
                 SaysHealthy = status?.Healthy,
-                ShowsWayOut = status is not null && status.Attention.Any(IsWayOut),
+                Advises = [.. status?.Attention.Where(IsWayOut).Select(item => item.Cause ?? "") ?? []],
             };
         }
     }

@@ -186,7 +186,7 @@ internal sealed class CellRun
     private MachineObservation ObserveRemoved(Machine target) =>
         new(target.Name) { Fault = _cell.Fault, IsDrained = true, WasPoweredOff = target.WasSwitchedOff };
 
-    // Whether a command without an answer took effect is looked up in the log's state, as an operator would.
+    // An excuse needs an act of the operator. The log's state can only take it away, by showing that the act had no effect.
     private MachineObservation Observe(Machine machine, PlannedWork work, CellFault fault)
     {
         ClusterState state = _terminal.State;
@@ -208,7 +208,7 @@ internal sealed class CellRun
             IsConfirmed = _remedies.IsConfirmed(machine),
             IsLockdStopped = machine.IsLockdDisabled,
             IsDrained = isWorked && node.IsDraining && (work.WantsDrain || state.Drills.Running is not null),
-            IsInMaintenance = isWorked && node.IsMaintained,
+            IsInMaintenance = isWorked && work.WantsMaintenance && node.IsMaintained,
             IsUnprepared = isWorked && work.IsUnprepared,
             HadService = isWorked,
             LacksCondition = machine.LacksCondition,
@@ -216,7 +216,7 @@ internal sealed class CellRun
                 && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
             HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.All(each => each.IsOfFile),
             WasRedefinedDuringFence = isWorked && work.HasOvertakenFence,
-            Votes = _cell.Work == Work.Votes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
+            Votes = isWorked && work.WantsMoreVotes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
             HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt || work.IsStillBooting(machine),
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,
             WentDownUnsupervised = isWorked && machine.WentDownUnsupervised,
@@ -228,7 +228,7 @@ internal sealed class CellRun
             IsOwnLockStuck = _users.Stuck.Contains(machine),
             RunsService = machine is { Paused: false, Units.Supervisor.RunsService: true },
             SaysHealthy = status?.Healthy,
-            ShowsWayOut = status is not null && NodeStatus.ShowsWayOut(status),
+            Advises = NodeStatus.Advised(status),
         };
     }
 }

@@ -69,9 +69,13 @@ internal static class NodeStatus
         return null;
     }
 
-    /// <summary>Whether it advises anything but patience.</summary>
-    public static bool ShowsWayOut(ClusterDocument status) =>
-        status.Attention.Any(item => item.Remedy.Length > 0 && !item.Remedy.StartsWith("wait:", StringComparison.Ordinal));
+    /// <summary>The causes for which it advises anything but patience.</summary>
+    public static string[] Advised(ClusterDocument? status) =>
+    [
+        .. from item in status?.Attention ?? []
+           where item.Remedy.Length > 0 && !item.Remedy.StartsWith("wait:", StringComparison.Ordinal)
+           select item.Cause ?? "",
+    ];
 
     private static PeerLinkStatus LinkTo(NodeRecord peer, Daemon daemon)
     {

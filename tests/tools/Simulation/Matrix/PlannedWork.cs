@@ -25,6 +25,12 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     /// <summary>The operator has asked for a drain, and has not been told that it has ended.</summary>
     public bool WantsDrain { get; private set; }
 
+    /// <summary>The operator has asked for a maintenance.</summary>
+    public bool WantsMaintenance { get; private set; }
+
+    /// <summary>The operator has asked for a second vote, and has not seen it go again.</summary>
+    public bool WantsMoreVotes { get; private set; }
+
     /// <summary>The maintenance was put into effect without its node, which was still a member.</summary>
     public bool IsUnprepared { get; private set; }
 
@@ -156,6 +162,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     /// <summary>As <c>MaintenanceStart</c>. The operator stops at its warning that the node is not prepared.</summary>
     private bool Maintain()
     {
+        WantsMaintenance = true;
         Incarnation before = Incarnation.None;
         if (!terminal.Ask(() => Request(awaitsNode: !IsSilent())))
         {
@@ -291,8 +298,13 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     private bool Remove() => terminal.Ask(() => new Command { NodeRemove = new() { Node = worked.Id.Value, Who = Who } })
         && terminal.Until(() => !terminal.State.Configuration.IsVoter(worked.Id));
 
-    private bool SetVotes(uint votes) =>
-        Configure(new() { Votes = votes }) && terminal.Until(() => terminal.State.VotesOf(worked.Id) == votes);
+    private bool SetVotes(uint votes)
+    {
+        WantsMoreVotes = true;
+        bool isDone = Configure(new() { Votes = votes }) && terminal.Until(() => terminal.State.VotesOf(worked.Id) == votes);
+        WantsMoreVotes = votes > 1 || !isDone;
+        return isDone;
+    }
 
     private bool ChangeSettings()
     {

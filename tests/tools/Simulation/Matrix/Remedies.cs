@@ -1,4 +1,4 @@
-using Cluster.Api.Contract;
+using System.Text.RegularExpressions;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
@@ -7,7 +7,7 @@ using Cluster.Tests.Support.Matrix;
 
 namespace Cluster.Simulation.Matrix;
 
-/// <summary>The operator does what the status advises where the cluster waits for evidence, and nothing else.</summary>
+/// <summary>The operator does what the status advises where the cluster waits for a node, and nothing else.</summary>
 internal sealed class Remedies(World world, Terminal terminal)
 {
     private readonly List<Machine> _confirmed = [];
@@ -15,26 +15,42 @@ internal sealed class Remedies(World world, Terminal terminal)
     /// <summary>The operator has switched it off for good, and has confirmed that.</summary>
     public bool IsConfirmed(Machine machine) => _confirmed.Contains(machine);
 
-    /// <summary>Confirms each absent machine for which the status of a present one advises that.</summary>
+    /// <summary>Confirms each absent machine, or starts one that is only stopped, if the status of a present one advises that.</summary>
     /// <returns>Whether there was one.</returns>
     public bool CarryOut(IReadOnlyList<MachineObservation> seen)
     {
+        bool hasStarted = false;
         foreach (MachineObservation absent in seen.Where(each => each.IsAbsent))
         {
             Machine target = world.Members.First(each => each.Name == absent.Name);
-            Machine? adviser = world.Members.FirstOrDefault(each =>
-                seen.Any(other => other.Name == each.Name && !other.IsAbsent) && Advises(NodeStatus.Of(world, each), target));
-            if (adviser is not null)
+            if (AdviserOf($"clusterctl confirm {target.Name} ") is { } adviser)
             {
                 Confirm(target, adviser);
             }
+            else if (absent is { IsStopped: true, FaultLasts: false, HasNoVote: false }
+                && AdviserOf($@"start clusterd on (n\d+, )*{target.Name}\b") is not null)
+            {
+                Start(target);
+                hasStarted = true;
+            }
         }
 
-        return _confirmed.Count > 0;
+        return hasStarted || _confirmed.Count > 0;
+
+        Machine? AdviserOf(string remedy) => world.Members.FirstOrDefault(each =>
+            seen.Any(other => other.Name == each.Name && !other.IsAbsent)
+            && NodeStatus.Of(world, each)?.Attention.Any(item => Regex.IsMatch(item.Remedy, remedy)) == true);
     }
 
-    private static bool Advises(ClusterDocument? status, Machine target) => status?.Attention
-        .Any(item => item.Remedy.Contains($"clusterctl confirm {target.Name} ", StringComparison.Ordinal)) == true;
+    private static void Start(Machine stopped)
+    {
+        if (stopped.IsOn)
+        {
+            stopped.PowerOff("the operator reboots it");
+        }
+
+        stopped.PowerOn("as the status advises");
+    }
 
     /// <summary>As <c>clusterctl confirm</c>, which needs no quorum on one of two nodes.</summary>
     private void Confirm(Machine target, Machine adviser)

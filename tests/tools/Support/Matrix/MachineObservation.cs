@@ -1,6 +1,6 @@
 namespace Cluster.Tests.Support.Matrix;
 
-/// <summary>What was done to one machine, and what its users see. Only the status comes from the product.</summary>
+/// <summary>What was done to one machine, and what its users see. The product gives the status, and can only take an excuse away.</summary>
 public sealed record MachineObservation(string Name)
 {
     /// <summary>It only votes.</summary>
@@ -93,8 +93,8 @@ public sealed record MachineObservation(string Name)
     /// <summary>Whether its status says healthy; null if it gives none.</summary>
     public bool? SaysHealthy { get; init; }
 
-    /// <summary>Its status names what the cluster waits for, and so what an operator can do.</summary>
-    public bool ShowsWayOut { get; init; }
+    /// <summary>The causes for which its status tells an operator what to do.</summary>
+    public IReadOnlyList<string> Advises { get; init; } = [];
 
     /// <summary>It takes no part in the cluster, because of the operator or the fault.</summary>
     public bool IsAbsent => IsStopped || (FaultLasts && Fault is FaultKind.PowerLoss or FaultKind.Blackout or FaultKind.Hang

@@ -84,8 +84,11 @@ public static class Oracle
         if (asked.Length > 0)
         {
             Note(!works && asked.All(each => each.SaysHealthy == true), Breach.FalselyHealthy, "all nodes say healthy");
-            bool needsOperator = excuses.Any(excuse => excuse != Excuse.TwoNodeRace);
-            Note(needsOperator && !asked.Any(each => each.ShowsWayOut), Breach.NoWayOut, "no status says what to do");
+            foreach (Excuse excuse in excuses.Distinct().Where(each => each != Excuse.TwoNodeRace).ToArray())
+            {
+                bool isAdvised = asked.Any(each => each.Advises.Intersect(WaysOut.CausesOf(excuse)).Any());
+                Note(!isAdvised, Breach.NoWayOut, $"no status says what to do about {Cell.Word(excuse)}");
+            }
         }
 
         return new Judgement(breaches, [.. excuses.Distinct()]);
