@@ -27,7 +27,13 @@ public static class QuorumQuestion
     /// <param name="request">The question.</param>
     /// <param name="cluster">The cluster that it is about when it names no nodes; null when there is none to ask.</param>
     /// <exception cref="ArgumentException">The question makes no sense; the message says why and what to write.</exception>
-    public static QuorumSimulationDocument Answer(QuorumSimulationRequest request, ClusterDocument? cluster)
+    public static QuorumSimulationDocument Answer(QuorumSimulationRequest request, ClusterDocument? cluster) =>
+        Answer(request, cluster, forecast: null);
+
+    /// <summary>Answers a question about a cluster, whose forecast knows who would be fenced, and who has the first turn.</summary>
+    /// <inheritdoc cref="Answer(QuorumSimulationRequest, ClusterDocument?)"/>
+    public static QuorumSimulationDocument Answer(
+        QuorumSimulationRequest request, ClusterDocument? cluster, ForecastDocument? forecast)
     {
         if (request.Fail?.Any(string.IsNullOrWhiteSpace) == true
             || request.Partition?.Any(side => side is null || side.Any(string.IsNullOrWhiteSpace)) == true)
@@ -35,7 +41,20 @@ public static class QuorumQuestion
             throw new ArgumentException("a name in 'fail' or 'partition' is missing or blank; name one of the nodes");
         }
 
-        QuorumDesign design = DesignOf(request, request.Nodes is null ? cluster : null);
+        Dictionary<string, string> unfenced = (forecast?.Nodes ?? [])
+            .Where(node => node.Hang.Obstacle is { Kind: not FailoverObstacle.Votes })
+            .ToDictionary(node => node.Node, node => node.Hang.Obstacle!.Reason);
+        QuorumDesign design = DesignOf(
+            request with { Favoured = request.Favoured ?? forecast?.FirstTurn }, request.Nodes is null ? cluster : null);
+        string[] reasons =
+        [
+            .. design.Nodes.Where(node => node.CanBeFenced && unfenced.ContainsKey(node.Name)).Take(LargeCluster.MaxSmall)
+                .Select(node => $"If {node.Name} failed now, it would wait for an operator: {unfenced[node.Name]}."),
+        ];
+        design = design with
+        {
+            Nodes = [.. design.Nodes.Select(node => unfenced.ContainsKey(node.Name) ? node with { CanBeFenced = false } : node)],
+        };
         var simulator = new QuorumSimulator(design);
         QuorumSimulation simulation = simulator.Simulate();
         int lastStart = simulation.ColdStarts.Select(start => start.Best).TakeWhile(best => best != ColdStartVerdict.NoQuorum).Count();
@@ -62,7 +81,8 @@ public static class QuorumQuestion
             AtOnce = request.Fail is { Count: > 0 } failed ? Document(simulator.FailAtOnce(failed)) : null,
             InTurn = request.Fail is { Count: > 1 } order ? [.. simulator.FailInTurn(order).Select(Document)] : null,
             Partition = request.Partition is { Count: > 0 } sides ? Document(simulator.Split(sides)) : null,
-            Remarks = QuorumRemarks.About(design, simulation, (request.Nodes is null ? cluster?.Engine : null)?.Traits()),
+            Remarks =
+                [.. QuorumRemarks.About(design, simulation, (request.Nodes is null ? cluster?.Engine : null)?.Traits()), .. reasons],
         };
     }
 

@@ -99,5 +99,6 @@ internal sealed class CommonOptions
         new(Endpoint.Parse(endpoint), Access.Find(result.GetValue(TokenFile), result.GetValue(Certificate), result.GetValue(Authority), console.Environment))
         {
             IsDry = DryRunOption.IsGiven(result),
+            Warned = warning => console.Error.WriteLine(Output.Words.Safe($"warning: {warning}")),
         };
 }

@@ -9,6 +9,9 @@ namespace Cluster.Api.Cli.Http;
 /// <summary>Talks to one daemon. Every call ends within its deadline, and every failure is a <see cref="CliException"/>.</summary>
 internal sealed class ApiClient : IDisposable
 {
+    /// <summary>Names the services that a write stops, and the failovers that it ends. It is percent-encoded.</summary>
+    public const string WarningHeader = "Cluster-Warning";
+
     private readonly Endpoint _endpoint;
     private readonly HttpClient _http;
 
@@ -56,6 +59,9 @@ internal sealed class ApiClient : IDisposable
 
     /// <summary>Every change is only tried. One that would be done ends in a <see cref="DryRunException"/>, one that would not in a <see cref="CliException"/> as ever.</summary>
     public bool IsDry { get; init; }
+
+    /// <summary>Takes the text of each <see cref="WarningHeader"/>.</summary>
+    public Action<string>? Warned { get; init; }
 
     /// <summary>Reads a document, and its text as it came.</summary>
     public Task<(T Document, string Text)> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
@@ -271,6 +277,11 @@ internal sealed class ApiClient : IDisposable
             {
                 using HttpResponseMessage response = await _http.SendAsync(request, limit.Token).ConfigureAwait(false);
                 look?.Invoke(response);
+                if (response.Headers.TryGetValues(WarningHeader, out IEnumerable<string>? warnings))
+                {
+                    Warned?.Invoke(Uri.UnescapeDataString(warnings.First()));
+                }
+
                 WasStale = response.Headers.TryGetValues("Cluster-Stale", out var stale) && stale.Contains("true");
                 string text = await response.Content.ReadAsStringAsync(limit.Token).ConfigureAwait(false);
                 bool isKnown = response.StatusCode == HttpStatusCode.NotModified && request.Headers.IfNoneMatch.Count > 0;

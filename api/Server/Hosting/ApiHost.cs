@@ -136,6 +136,7 @@ internal static class ApiHost
         app.UseMiddleware<RouteGuard>();
         app.UseMiddleware<AccessGuard>();
         app.UseMiddleware<DryRun>();
+        app.UseMiddleware<WriteWarnings>();
         app.UseMiddleware<ReadConsistency>();
         app.MapCluster();
         app.MapQuorum();

@@ -33,6 +33,9 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     /// <summary>The cluster with the effect of what was submitted: as it is, or in a dry run as it would be.</summary>
     public ICluster After => _after ?? cluster;
 
+    /// <summary>The services that the submitted commands stop, and the failovers that they end; see <see cref="WriteWarnings"/>.</summary>
+    public List<string> Warnings { get; } = [];
+
     private string Author => Who ?? (Caller.Current is { Name.Length: > 0 } named ? named.Name : Caller.Current?.Origin ?? "");
 
     /// <param name="what">What is asked, as the beginning of a sentence.</param>
@@ -56,6 +59,13 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
             // A node that was added through another member a moment ago counts.
             await CatchUpAsync(what, cancellation).ConfigureAwait(false);
             await EngineGuard.CheckAsync(what, command, After, cancellation).ConfigureAwait(false);
+        }
+
+        // The forecast of a large cluster would slow a long series of writes down.
+        if (WriteWarnings.MayEndFailover(command) && (IsDry || !seen.IsLarge())
+            && (await After.ForecastAsync(new() { Write = command }, cancellation).ConfigureAwait(false)).Plan?.Warning is { } warning)
+        {
+            Warnings.Add(warning);
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

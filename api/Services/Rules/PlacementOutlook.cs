@@ -48,7 +48,7 @@ public static class PlacementOutlook
                 [.. moves.Where(move => ServicePlacement.Rivals(list, service).Any(rival => rival.Name == move.Name))];
             if (service.Definition is { Enabled: true } or { Unmanaged: true })
             {
-                moves.Add(Without(After(list, ofRivals), service, node));
+                moves.Add(Without(Vacated(After(list, ofRivals), node, service), service, node));
             }
         }
 
@@ -70,12 +70,29 @@ public static class PlacementOutlook
         ],
     };
 
+    /// <summary>The list once the services have gone to the nodes that a change of their definitions asks for.</summary>
+    public static ServiceList AfterMoves(ServiceList list, ServiceList changed) => After(
+        list with { Hosts = changed.Hosts },
+        [
+            .. from service in list.Services
+               join next in changed.Services on service.Name equals next.Name
+               where next.Definition.MoveTo is not null && next.Definition.Round != service.Definition.Round
+               select new ServiceForecastDocument(service.Name, ForecastOutcomes.FailsOver) { Destination = next.Definition.MoveTo },
+        ]);
+
     /// <summary>What a drain does to a service, other than moving it; null if it moves.</summary>
     public static string? WarningOf(ServiceForecastDocument move) => move.Obstacle switch
     {
         null => null,
         { Kind: Unmanaged } => $"service {move.Name} is unmanaged, so it stays, and the drain waits until you hand it back",
         var obstacle => $"service {move.Name} stops, because {obstacle.Reason}",
+    };
+
+    /// <summary>What a supervisor sees as it chooses for one of a node's services: the others wait too.</summary>
+    private static ServiceList Vacated(ServiceList list, string node, ServiceDocument chosen) => list with
+    {
+        Hosts = [.. list.Hosts.Select(host => host.Name == node ? host with { Unavailable = "is gone" } : host)],
+        Services = [.. list.Services.Select(each => each.Node == node && each.Name != chosen.Name ? each with { Node = null } : each)],
     };
 
     private static ServiceReportDocument Stopped(ServiceReportDocument report) =>

@@ -15,6 +15,9 @@ public sealed partial class ClusterConfiguration
     /// <summary>What the votes of <see cref="OutgoingVoters"/> count, in their order.</summary>
     public ImmutableArray<int> OutgoingVotes { get; }
 
+    /// <summary>The fewest votes that are a majority of so many.</summary>
+    public static int MajorityOf(int votes) => Majority.Size(votes);
+
     /// <summary>What the node's vote counts among <see cref="Voters"/>; 0 when it is none of them.</summary>
     public int VotesOf(NodeId node) => VotesOf(Voters, Votes, node);
 

@@ -63,7 +63,7 @@ public sealed partial class QuorumSimulator
         int guaranteed = 0;
         for (int failed = 1; failed < votes.Length; failed++)
         {
-            bool survived = 2 * (all - votes.Take(failed).Sum()) > all && (learnersServe || failed < serving);
+            bool survived = IsMajority(all - votes.Take(failed).Sum(), all) && (learnersServe || failed < serving);
             if (!survived)
             {
                 break;
@@ -80,7 +80,7 @@ public sealed partial class QuorumSimulator
             foreach (int at in _voters.Where(at => at != kept).OrderBy(at => _nodes[at].Votes))
             {
                 left -= _nodes[at].Votes;
-                if (2 * left <= all)
+                if (!IsMajority(left, all))
                 {
                     break;
                 }

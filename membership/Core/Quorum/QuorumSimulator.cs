@@ -1,3 +1,5 @@
+using Cluster.Consensus;
+
 namespace Cluster.Membership;
 
 /// <summary>
@@ -11,6 +13,7 @@ public sealed partial class QuorumSimulator
     public const int MostEnumerated = 10;
 
     private readonly QuorumDesign _design;
+    private readonly QuorumPolicy _policy;
     private readonly QuorumNode[] _nodes;
     private readonly int _votersWanted;
 
@@ -24,6 +27,7 @@ public sealed partial class QuorumSimulator
     {
         design.Validate();
         _design = design;
+        _policy = new QuorumPolicy { TwoNode = design.TwoNode, LastManStanding = design.LastManStanding };
         _nodes = [.. design.Nodes];
         _voters = [.. Enumerable.Range(0, _nodes.Length).Where(at => !_nodes[at].IsLearner)];
         _votersWanted = design.VotersWanted ?? _voters.Length;
@@ -40,7 +44,7 @@ public sealed partial class QuorumSimulator
         {
             Voters = _voters.Length,
             Votes = votes,
-            Needed = Majority(votes),
+            Needed = ClusterConfiguration.MajorityOf(votes),
             SinglePoints = [.. _nodes.Select(SinglePointAt).OfType<SinglePoint>()],
             Simultaneous = sets?.count ?? CountSimultaneous(),
             Survived = sets?.survived,
@@ -113,8 +117,8 @@ public sealed partial class QuorumSimulator
 
     private QuorumFailure Answer(IReadOnlyList<string> failed, bool[] voting, bool[] running)
     {
-        int all = Votes(voting);
-        return new QuorumFailure(failed, Judge(voting, running), Votes(voting, running), Majority(all), Unproven(at => running[at]));
+        int needed = ClusterConfiguration.MajorityOf(Votes(voting));
+        return new QuorumFailure(failed, Judge(voting, running), Votes(voting, running), needed, Unproven(at => running[at]));
     }
 
     /// <summary>The rule itself.</summary>
@@ -158,7 +162,7 @@ public sealed partial class QuorumSimulator
                 (voting[at], voting[candidate]) = (false, true);
                 candidate = Candidate(candidate, voting, running);
             }
-            else if (_design.LastManStanding && voters > (_design.TwoNode ? 2 : 3))
+            else if (_policy.MayShrink(voters))
             {
                 voting[at] = false;
                 voters--;
@@ -186,7 +190,7 @@ public sealed partial class QuorumSimulator
         return -1;
     }
 
-    private bool HasMajority(bool[] voting, bool[] running) => 2 * Votes(voting, running) > Votes(voting);
+    private bool HasMajority(bool[] voting, bool[] running) => IsMajority(Votes(voting, running), Votes(voting));
 
     /// <summary>
     /// Two-node mode needs equal votes: only when neither is a majority alone is every committed entry on both, so that whoever is left has them
@@ -195,12 +199,13 @@ public sealed partial class QuorumSimulator
     private bool GoesAlone(bool[] voting, bool[] running)
     {
         int[] pair = [.. Enumerable.Range(0, _nodes.Length).Where(at => voting[at])];
-        if (!_design.TwoNode || pair.Length != 2 || _nodes[pair[0]].Votes != _nodes[pair[1]].Votes || running[pair[0]] == running[pair[1]])
+        if (!_design.TwoNode || pair.Length != 2 || running[pair[0]] == running[pair[1]])
         {
             return false;
         }
 
-        return _nodes[running[pair[0]] ? pair[1] : pair[0]].CanBeFenced;
+        QuorumNode failed = _nodes[running[pair[0]] ? pair[1] : pair[0]];
+        return failed.CanBeFenced && !IsMajority(failed.Votes, Votes(voting));
     }
 
     private (int? Winner, QuorumVerdict Verdict) Winner(int[] side, int sides)
@@ -246,12 +251,12 @@ public sealed partial class QuorumSimulator
         bool waits = missing > 0 && (_design.WaitForAll || (_design.TwoNode && _voters.Length == 2));
         return new ColdStart(missing, Verdict(all - votes.TakeLast(missing).Sum()), Verdict(all - votes.Take(missing).Sum()));
 
-        ColdStartVerdict Verdict(int present) => 2 * present <= all ? ColdStartVerdict.NoQuorum
+        ColdStartVerdict Verdict(int present) => !IsMajority(present, all) ? ColdStartVerdict.NoQuorum
             : waits ? ColdStartVerdict.WaitsForAll
             : ColdStartVerdict.Starts;
     }
 
-    private static int Majority(int votes) => (votes / 2) + 1;
+    private static bool IsMajority(int votes, int all) => votes >= ClusterConfiguration.MajorityOf(all);
 
     private int Votes(bool[] voting) => Votes(voting, voting);
 

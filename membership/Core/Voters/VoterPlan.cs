@@ -39,9 +39,6 @@ internal sealed record VoterPlan(
     /// <summary>Whether the newest voter has had the time to connect with all nodes.</summary>
     public bool IsSettled { get; init; } = true;
 
-    private const int FewestVoters = 3;
-    private const int FewestVotersOfTwoNodes = 2;
-
     /// <summary>The next change; null when all is as it should be, or nothing can be done now.</summary>
     public ConfigurationChange? Next() =>
         Learners()
@@ -161,8 +158,7 @@ internal sealed record VoterPlan(
     /// <summary>A voter whose life is over and that stays away gives its seat to a learner that is there, or, where the settings say so, to nobody.</summary>
     private ConfigurationChange? Absences()
     {
-        int fewest = Policy.TwoNode ? FewestVotersOfTwoNodes : FewestVoters;
-        bool mayShrink = Policy.LastManStanding && InForce.Voters.Length > fewest;
+        bool mayShrink = Policy.MayShrink(InForce.Voters.Length);
         foreach (NodeId voter in InForce.Voters)
         {
             bool isOver = State.FindNode(voter)?.State is NodeLifeState.Fenced or NodeLifeState.Left;

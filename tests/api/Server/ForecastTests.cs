@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using Cluster.Api.Cli.Tests;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
@@ -89,6 +90,36 @@ public sealed class ForecastTests
     }
 
     [Theory]
+    [InlineData(2, "", "settings set quorum.twoNode=false", "if n1 fails afterwards, there is no quorum")]
+    [InlineData(3, "", "nodes set n1 --votes 2", "if n1 fails afterwards, there is no quorum")]
+    [InlineData(3, "ipmi manual", "device remove ipmi", "if n1 fails afterwards, its locks and service web wait")]
+    [InlineData(3, "maintenance", "drain n1", "if n2 fails afterwards")]
+    [InlineData(3, "maintenance", "service move web n2", "if n2 fails afterwards")]
+    [InlineData(3, "drain", "fence n1 --reason test --yes", "service web stops, because no other node")]
+    [InlineData(3, "", "settings set fencing.onDown=off", null)]
+    [InlineData(3, "", "service move web n2", null)]
+    public async Task Any_write_names_the_failovers_that_it_ends(int size, string before, string write, string? warning)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(WithService(size));
+        var terminal = new Terminal(api.Address.ToString());
+        foreach ((int at, string step) in before.Split(' ', StringSplitOptions.RemoveEmptyEntries).Index())
+        {
+            FenceDeviceConfig device = new() { Name = step, Agent = step, Level = at + 1, Targets = new() { Names = { "n1" } } };
+            Do(api.Cluster, step switch
+            {
+                "maintenance" => new() { NodeConfigure = new() { Node = 2, Who = "ada", Maintenance = true } },
+                "drain" => new() { NodeConfigure = new() { Node = 2, Who = "ada", Draining = true } },
+                _ => new() { DeviceConfigure = new() { Device = device, Who = "ada" } },
+            });
+        }
+
+        int code = await terminal.RunAsync([.. write.Split(' '), "--who", "ada", "--dry-run"]);
+
+        string said = terminal.Error + terminal.Out;
+        Assert.True(code == 0 && (warning is null ? terminal.Error.Length == 0 : said.Contains(warning, StringComparison.Ordinal)), said);
+    }
+
+    [Theory]
     [InlineData(3, "warning: if n2 fails afterwards, there is no quorum")]
     [InlineData(5, "")]
     public async Task A_leave_names_the_failovers_that_it_ends(int size, string warning)
@@ -142,6 +173,38 @@ public sealed class ForecastTests
         AttentionDocument[] items = [.. status.Attention.Where(item => item.Cause == AttentionCauses.NoFailover)];
         Assert.Equal(subject, items.SingleOrDefault()?.Subject);
         Assert.All(items, item => Assert.Equal(AttentionRoles.Planned, new AttentionRoles(status).Of(item)));
+    }
+
+    [Theory]
+    [InlineData(2, "", 0)]
+    [InlineData(2, "manual", 0)]
+    [InlineData(2, "", 2)]
+    [InlineData(3, "manual", 0)]
+    [InlineData(3, "", 1)]
+    [InlineData(5, "", 0)]
+    public async Task The_simulation_of_one_failure_says_what_the_forecast_says(int size, string agent, uint maintained)
+    {
+        FakeCluster cluster = WithService(size);
+        if (agent.Length > 0)
+        {
+            FenceDeviceConfig device = new() { Name = "d", Agent = agent, Level = 1, Targets = new() { Names = { "n1" } } };
+            Do(cluster, new() { DeviceConfigure = new() { Device = device, Who = "ada" } });
+        }
+
+        if (maintained > 0)
+        {
+            Do(cluster, new() { NodeConfigure = new() { Node = maintained, Who = "ada", Maintenance = true } });
+        }
+
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster);
+        var terminal = new Terminal(api.Address.ToString());
+        FailureForecastDocument hang = (await AskAsync(cluster)).Nodes[0].Hang;
+
+        await terminal.RunAsync(["quorum", "simulate", "--fail", "n1", "--json", .. size == 2 ? (string[])["--two-node"] : []]);
+
+        FailureDocument simulated = JsonSerializer.Deserialize(terminal.Out, ApiJson.Default.QuorumSimulationDocument)!.AtOnce!;
+        Assert.Equal(agent.Length == 0 && maintained == 0, hang.Obstacle is null);
+        Assert.Equal((hang.KeepsQuorum, hang.Obstacle is null), (simulated.Survived, simulated.NeedHuman.Count == 0));
     }
 
     [Fact]

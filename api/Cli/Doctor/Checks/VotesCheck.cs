@@ -19,7 +19,9 @@ internal static class VotesCheck
             yield return new Finding(
                 Severity.Warning,
                 $"without {string.Join(" or ", needed)} there is no quorum",
-                "use three or more voters, none with half of the votes; try it with clusterctl quorum simulate");
+                simulation is { TwoNode: true, Voters: 2 }
+                    ? "see why: clusterctl forecast"
+                    : "use three or more voters, none with half of the votes; try it with clusterctl quorum simulate");
         }
 
         string[] serving = [.. simulation.SinglePointsOfFailure.Where(each => each.Harm == SinglePointHarm.NobodyServes).Select(each => each.Node)];

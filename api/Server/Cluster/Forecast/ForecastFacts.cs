@@ -32,6 +32,10 @@ internal sealed record ForecastFacts(string Self, ClusterSettings Settings)
         };
     }
 
+    /// <summary>After a change of the settings.</summary>
+    public ForecastFacts With(ClusterSettings next) =>
+        this with { Settings = next with { Fencing = next.Fencing with { Levels = Settings.Fencing.Levels } } };
+
     public FailoverForecast On(ClusterState state) => new(state, Settings)
     {
         Leader = Leader,

@@ -60,6 +60,19 @@ internal static class ForecastProjection
         Do(plan.Maintenance, work.Maintain, empties: false);
         Do(plan.Leave, work.Leave, empties: true);
         Do(plan.Remove, work.Remove, empties: true);
+        if (plan.Write?.FenceOpen is { Kind: not Membership.Protocol.FenceKind.On } fence)
+        {
+            // The node comes back, so only what stops meanwhile is worth a word.
+            moves.AddRange(work.State.FindNode(new Consensus.NodeId(fence.Node)) is { } target
+                ? PlacementOutlook.Without(list, target.Name).Where(move => move.Outcome == ForecastOutcomes.Stops)
+                : []);
+        }
+        else if (plan.Write is { } write && work.Write(write) is null)
+        {
+            facts = write.SettingsChange is null ? facts : facts.With(work.State.Settings.Values);
+            list = PlacementOutlook.AfterMoves(list, ServiceProjection.Of(work.State, facts.Self));
+        }
+
         ForecastDocument after = Copy(work.State, facts with { AgreedTurns = null }, null)(list);
         string[] warnings = [.. moves.Select(PlacementOutlook.WarningOf).OfType<string>(), .. Ended(before, after, plan)];
         return after with
@@ -90,9 +103,15 @@ internal static class ForecastProjection
     private static IEnumerable<string> Ended(ForecastDocument before, ForecastDocument after, ForecastQuestion plan)
     {
         ILookup<string, FailureForecastDocument> was = before.Nodes.ToLookup(node => node.Node, node => node.Hang);
+        HashSet<string> wereSafe =
+        [
+            .. before.Nodes.SelectMany(node => node.Hang.Services)
+                .Where(service => service.Outcome == ForecastOutcomes.FailsOver).Select(service => service.Name),
+        ];
         return
             from node in after.Nodes
-            where was[node.Node].Any(hang => Rank(hang.Outcome) < Rank(node.Hang.Outcome))
+            where (was[node.Node].Any(hang => Rank(hang.Outcome) < Rank(node.Hang.Outcome))
+                    || node.Hang.Services.Any(each => each.Outcome != ForecastOutcomes.FailsOver && wereSafe.Contains(each.Name)))
                 && !(node.Node == plan.Maintenance && node.Hang is { KeepsQuorum: true, Services.Count: 0 })
             select $"if {node.Node} fails afterwards, {ForecastText.Trouble(node.Hang)}";
     }

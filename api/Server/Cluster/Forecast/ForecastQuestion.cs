@@ -1,6 +1,8 @@
+using Cluster.Membership.Protocol;
+
 namespace Cluster.Api.Server.Cluster;
 
-/// <summary>What a forecast is about. Each value is the name of a node that is listed, or null.</summary>
+/// <summary>What a forecast is about. Each text is the name of a node that is listed, or null.</summary>
 internal sealed record ForecastQuestion
 {
     /// <summary>Only this node's failures are asked for.</summary>
@@ -14,5 +16,8 @@ internal sealed record ForecastQuestion
 
     public string? Remove { get; init; }
 
-    public bool HasPlan => (Drain ?? Maintenance ?? Leave ?? Remove) is not null;
+    /// <summary>Any other planned change.</summary>
+    public Command? Write { get; init; }
+
+    public bool HasPlan => (Drain ?? Maintenance ?? Leave ?? Remove) is not null || Write is not null;
 }

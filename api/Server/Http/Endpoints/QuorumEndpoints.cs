@@ -82,15 +82,10 @@ internal static class QuorumEndpoints
             request, ApiJson.Default.QuorumSimulationRequest, """{"nodes":[{"name":"n1","votes":2},{"name":"n2"},{"name":"n3"}],"fail":["n1"]}""")
             .ConfigureAwait(false);
         ClusterDocument? now = body.Nodes is null ? await cluster.ReadAsync(cancellation).ConfigureAwait(false) : null;
-        if (now is not null && body.Favoured is null)
-        {
-            var question = new ForecastQuestion { Node = now.AnsweredBy };
-            body = body with { Favoured = (await cluster.ForecastAsync(question, cancellation).ConfigureAwait(false)).FirstTurn };
-        }
-
+        ForecastDocument? forecast = now is null ? null : await cluster.ForecastAsync(new(), cancellation).ConfigureAwait(false);
         try
         {
-            return TypedResults.Ok(QuorumQuestion.Answer(body, now));
+            return TypedResults.Ok(QuorumQuestion.Answer(body, now, forecast));
         }
         catch (ArgumentException error)
         {

@@ -14,6 +14,8 @@ public sealed class PlannedState(StateImage image, QuorumPolicy quorum)
     private const string Who = "forecast";
     private const int MaxVoterChanges = 16;
 
+    private QuorumPolicy _quorum = quorum;
+
     /// <summary>The state after the work so far.</summary>
     public ClusterState State { get; } = image.ToState();
 
@@ -49,6 +51,14 @@ public sealed class PlannedState(StateImage image, QuorumPolicy quorum)
         (State.FindNode(node) is { State: NodeLifeState.Up } ? Drain(node) : null) ?? Leave(node)
         ?? Try(new Command { NodeRemove = new() { Node = node.Value, Who = Who } }) ?? Settle(leaver: node);
 
+    /// <summary>Applies any other command of an operator.</summary>
+    public string? Write(Command command)
+    {
+        string? refusal = Try(command);
+        _quorum = refusal is null && command.SettingsChange is not null ? State.Settings.Values.Quorum : _quorum;
+        return refusal ?? Settle();
+    }
+
     private string? Try(Command command) => State.Try(command, 0) is { Accepted: false } outcome ? outcome.Detail : null;
 
     /// <param name="leaver">A node whose daemon still answers until it has handed its vote over.</param>
@@ -58,7 +68,7 @@ public sealed class PlannedState(StateImage image, QuorumPolicy quorum)
         {
             NodeId leader = State.Voters.FirstOrDefault(IsMember);
             VoterPlan plan =
-                new(State, State.Configuration, quorum, leader, id => id == leaver || IsMember(id), IsMember, _ => false);
+                new(State, State.Configuration, _quorum, leader, id => id == leaver || IsMember(id), IsMember, _ => false);
             if (plan.Next() is not { } change || plan.VotesAfter(change) is not { Count: > 0 } votes)
             {
                 break;

@@ -1,0 +1,33 @@
+using Cluster.Api.Cli.Http;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Api.Server.Http;
+
+/// <summary>Has the answer to a write name each service that it stops, and each failover that it ends (L10).</summary>
+internal sealed class WriteWarnings(RequestDelegate next)
+{
+    /// <summary>The answers about a drain, a maintenance and a leave have a field for their warning.</summary>
+    public static bool MayEndFailover(Command command) => command
+        is { DeviceConfigure: not null } or { DeviceRemove: not null } or { TopologyConfigure: not null }
+        or { SettingsChange: not null } or { ServiceWrite: not null } or { FenceOpen: not null }
+        or { NodeConfigure: { Draining: false, Maintenance: false } and ({ HasVotes: true } or { HasArbiter: true }) };
+
+    public Task InvokeAsync(HttpContext context)
+    {
+        if (DryRun.IsWrite(context.Request.Method))
+        {
+            List<string> warnings = context.RequestServices.GetRequiredService<ClusterWriter>().Warnings;
+            context.Response.OnStarting(() =>
+            {
+                if (warnings.Count > 0 && context.Response.StatusCode < StatusCodes.Status400BadRequest)
+                {
+                    context.Response.Headers[ApiClient.WarningHeader] = Uri.EscapeDataString(string.Join(". ", warnings.Distinct()));
+                }
+
+                return Task.CompletedTask;
+            });
+        }
+
+        return next(context);
+    }
+}
