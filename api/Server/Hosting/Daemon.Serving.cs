@@ -194,7 +194,10 @@ internal sealed partial class Daemon
     [LoggerMessage(5304, LogLevel.Information, "Stopping: leaving the cluster gracefully; a second signal exits immediately")]
     private static partial void LogStopping(ILogger log);
 
-    [LoggerMessage(5310, LogLevel.Information, "Restarting: local members keep their locks if clusterd is back within {Seconds} s, or within the tolerance if that is longer")]
+    [LoggerMessage(
+        5310,
+        LogLevel.Information,
+        "Restarting: local members keep their locks if clusterd is back within {Seconds} s, or the tolerance if that is longer")]
     private static partial void LogRestarting(ILogger log, double seconds);
 
     [LoggerMessage(5312, LogLevel.Critical, "The watchdog could not be handed over to the next daemon: this machine is about to be reset")]

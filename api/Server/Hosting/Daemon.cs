@@ -57,8 +57,7 @@ internal sealed partial class Daemon : IAsyncDisposable
     /// <param name="means">What stands for the machine.</param>
     internal static Daemon Create(DaemonConfiguration configuration, GuardMeans means)
     {
-        TryCertificates(configuration);
-        ApiCredentials credentials = LoadCredentials(configuration);
+        ApiCredentials credentials = TryKeyFiles(configuration);
         PodEnvironment pod = PodEnvironment.Read(Environment.GetEnvironmentVariable, configuration.Placement);
         PlugInProcess? plugIns = null;
         try

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Api.Server.Hosting;
 
-/// <summary>SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once. SIGUSR2 and SIGHUP ask for a restart in place.</summary>
+/// <summary>
+/// SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once. SIGUSR2 and SIGHUP ask for a restart in
+/// place.
+/// </summary>
 internal sealed class StopSignals : IDisposable
 {
     /// <summary>Whoever ends a process and its group, as <c>timeout</c> does, signals the process twice at once: that is one wish.</summary>

@@ -39,6 +39,6 @@ public sealed record QuorumPolicy
     /// <summary>With <see cref="NoQuorumPolicy.Stop"/>: how long a node without lease knows of no quorum before it ends the stays of its lock managers.</summary>
     public TimeSpan NoQuorumStopAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether one of so many voters that is stopped and stays away loses its vote although no learner takes it.</summary>
+    /// <summary>Whether one of so many voters, stopped and away, loses its vote although no learner takes it.</summary>
     internal bool MayShrink(int voters) => LastManStanding && voters > (TwoNode ? 2 : 3);
 }

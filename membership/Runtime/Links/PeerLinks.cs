@@ -275,8 +275,11 @@ internal sealed class PeerLinks : IAsyncDisposable
     }
 
     /// <inheritdoc cref="CertificateTrial.RunAsync"/>
-    public Task<string?> TryCertificatesAsync() =>
-        _credentials is { HaveChanged: true } ? CertificateTrial.RunAsync(_options, _table.All) : Task.FromResult<string?>(null);
+    public Task<string?> TryCertificatesAsync()
+    {
+        _credentials?.Refresh();
+        return CertificateTrial.RunAsync(_options, _credentials is null ? [] : _table.All);
+    }
 
     /// <summary>Takes whether this node has quorum. Without it, its list of nodes may be outdated.</summary>
     public void NoteQuorum(bool isQuorate) => _lacksQuorum = !isQuorate;

@@ -42,26 +42,28 @@ public sealed class FilesInUse<T>
     public Action<string?>? Changed { get; set; }
 
     /// <summary>What the files say now, or said when they could last be used. Looks at most once a second.</summary>
-    public T Current
+    public T Current => NoOlderThan(s_lookAgainAfter);
+
+    /// <summary>Looks at the files now.</summary>
+    public void Refresh() => NoOlderThan(TimeSpan.Zero);
+
+    private T NoOlderThan(TimeSpan age)
     {
-        get
+        T current;
+        string? trouble = null;
+        bool isNews;
+        lock (_gate)
         {
-            T current;
-            string? trouble = null;
-            bool isNews;
-            lock (_gate)
-            {
-                isNews = _time.GetElapsedTime(_lookedAt) >= s_lookAgainAfter && LookAgain(out trouble);
-                current = _made;
-            }
-
-            if (isNews)
-            {
-                Changed?.Invoke(trouble);
-            }
-
-            return current;
+            isNews = _time.GetElapsedTime(_lookedAt) >= age && LookAgain(out trouble);
+            current = _made;
         }
+
+        if (isNews)
+        {
+            Changed?.Invoke(trouble);
+        }
+
+        return current;
     }
 
     /// <returns>Whether there is something to tell.</returns>

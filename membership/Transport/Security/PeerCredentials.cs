@@ -10,7 +10,6 @@ namespace Cluster.Transport.Security;
 public sealed class PeerCredentials
 {
     private readonly FilesInUse<LoadedCredentials> _loaded;
-    private readonly LoadedCredentials _first;
     private readonly TimeProvider _time;
 
     private PeerCredentials(PeerTlsFiles files, PeerName self, TimeProvider time, Action<CredentialsChange>? changed)
@@ -22,7 +21,6 @@ public sealed class PeerCredentials
         {
             Changed = problem => changed?.Invoke(new CredentialsChange(NotAfter, problem)),
         };
-        _first = Current();
     }
 
     /// <summary>Whose they are.</summary>
@@ -30,9 +28,6 @@ public sealed class PeerCredentials
 
     /// <summary>The moment from which the present certificate is not good any more.</summary>
     public DateTimeOffset NotAfter => Current().NotAfter;
-
-    /// <summary>Whether other files are in use than at first.</summary>
-    public bool HaveChanged => Current() != _first;
 
     /// <summary>Reads and checks the files.</summary>
     /// <param name="files">The files.</param>
@@ -43,6 +38,9 @@ public sealed class PeerCredentials
     public static PeerCredentials Load(
         PeerTlsFiles files, PeerName self, TimeProvider? time = null, Action<CredentialsChange>? changed = null) =>
         new(files, self, time ?? TimeProvider.System, changed);
+
+    /// <inheritdoc cref="FilesInUse{T}.Refresh"/>
+    public void Refresh() => _loaded.Refresh();
 
     /// <summary>What is to be used now. Looks at the files at most once a second.</summary>
     internal LoadedCredentials Current() => _loaded.Current;

@@ -157,6 +157,7 @@ internal sealed partial class Restarter(
         try
         {
             next = ConfigurationFile.Load(configuration.File);
+            _ = Daemon.TryKeyFiles(next);
         }
         catch (ConfigurationException)
         {

@@ -48,14 +48,13 @@ public sealed class SecuredLinksTests : IDisposable
         Array.ForEach([.. cluster.Nodes], node => Secure(node, "ca"));
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
         await Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilUpAsync()));
-        (PeerTlsFiles own, DateTimeOffset? before) = (cluster[3].Options.PeerTls!, cluster[3].Runtime.PeerCertificateNotAfter);
+        PeerTlsFiles own = cluster[3].Options.PeerTls!;
         string former = trustsBoth ? File.ReadAllText(own.Authority) : "", next = Path.Combine(_root, "next");
         CertificateFolder.IssueNode(Path.Combine(_root, signer), next, "n3", [], 100, DateTimeOffset.UtcNow);
 
         File.Copy(Path.Combine(next, "n3.crt"), own.Certificate, overwrite: true);
         File.Copy(Path.Combine(next, "n3.key"), own.Key, overwrite: true);
         File.WriteAllText(own.Authority, former + File.ReadAllText(Path.Combine(_root, signer, "ca.crt")));
-        await Eventually.Holds(() => cluster[3].Runtime.PeerCertificateNotAfter != before, "the new files to be in use");
 
         Membership.RestartRefusal? refusal = await cluster[3].Runtime.CheckCertificatesAsync();
         Assert.Equal(isRefused, refusal?.Reason.Contains("not signed by this cluster's CA", StringComparison.Ordinal) == true);
