@@ -43,7 +43,7 @@ internal sealed class OrphanGuards(Registrations registrations)
     /// <summary>The file has this record now.</summary>
     public void NoteWritten(MemberRecord record) => _own?.IsRecorded = record.Guards.Contains(_own.Name);
 
-    /// <summary>There is no file any more. A guard that no successor finds stalls the lock space, but loses no orphan (S3).</summary>
+    /// <summary>The file is gone. A guard that no successor finds stalls the lock space, but loses no orphan (S3).</summary>
     public void NoteUnwritable() => _own?.IsRecorded = true;
 
     /// <summary>Registers the own guard once the file names it. False if that has failed; the next call tries again.</summary>

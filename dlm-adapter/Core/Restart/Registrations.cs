@@ -99,7 +99,7 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
         }
     }
 
-    /// <summary>A client reports on a session's former name only when it knows the new one, or has given the session up.</summary>
+    /// <summary>A client reports on a session's former name only when it knows the new one, or has given up.</summary>
     public void Reported(HolderReport report) =>
         ReturnSuperseded(each => each.Next.Name.Process.IsSame(report.Sender) && report.Names(each.Known, key: 0));
 

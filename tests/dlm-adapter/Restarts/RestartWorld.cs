@@ -103,7 +103,8 @@ internal sealed class RestartWorld
     {
         step.Take();
         Server?.TakeEffects();
-        IsOrphanPromised |= !_isPurged && Group.LockFrom == Group.Running && (MemberFile is { Orphans.Length: > 0 } || WasMemberFileLost)
+        IsOrphanPromised |= !_isPurged && Group.LockFrom == Group.Running
+            && (MemberFile is { Orphans.Length: > 0 } || WasMemberFileLost)
             && Array.Exists(Daemon.Table.All, holder => holder.Key.IsGuard);
     }
 

@@ -42,7 +42,7 @@ internal static class PathAdvice
                 AttentionCauses.LostLockHeld,
                 self,
                 $"on {self}, {finding}",
-                "it has lost them or has called exec, and others get them only when it releases them or exits",
+                "it has lost them, is stalled or has called exec, and others get them only when it releases them or exits",
                 "end that process, unless it still works under those locks");
         }
 

@@ -67,7 +67,8 @@ internal sealed class SessionWatch(
 
         foreach (Session late in open.Where(KeepsLostLocks).Take(MaxReported))
         {
-            reportKept($"process {late.Process.Id} keeps locks of an ended session in lock space {late.Space.Name}");
+            string what = late.IsEnded ? "of an ended session" : "that it has not claimed since lockd's restart,";
+            reportKept($"process {late.Process.Id} keeps locks {what} in lock space {late.Space.Name}");
         }
 
         // A lockd that is set aside in one lock space restarts in all, which must cost no client its session (L5).

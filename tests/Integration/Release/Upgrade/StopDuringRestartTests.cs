@@ -32,36 +32,6 @@ public sealed class StopDuringRestartTests
         Assert.False(hasLeftEarly);
     }
 
-    [Fact]
-    public async Task SIGHUP_restarts_the_daemon_in_place()
-    {
-        using TemporaryFolder folder = new();
-        await using Node node = await StartAsync(folder);
-
-        await node.RestartDaemonBySignalAsync("HUP");
-
-        await node.Daemon!.StopAsync();
-    }
-
-    [Fact]
-    public async Task A_daemon_that_crashes_while_lockd_is_away_resumes_for_the_holders()
-    {
-        using TemporaryFolder folder = new();
-        await using Node node = await StartAsync(folder);
-        await node.StartLockdAsync();
-        await using LockdClient client = await LockdClient.ConnectAsync(node.LockdSocket, LocalCluster.UserSpaceSpace);
-        await using HeldLock held = await Eventually.Ends(client.LockAsync("r", LockMode.EX).AsTask(), "the lock");
-        string incarnation = (await node.GetAsync("/v1/nodes/n1")).Text("incarnation");
-        await node.Lockd!.KillAsync();
-        await node.Daemon!.KillAsync();
-
-        await node.StartDaemonAsync();
-        await node.StartLockdAsync();
-
-        await (await Eventually.Ends(client.LockAsync("next", LockMode.EX).AsTask(), "the replay")).DisposeAsync();
-        Assert.Equal((true, incarnation), (held.IsValid, (await node.GetAsync("/v1/nodes/n1")).Text("incarnation")));
-    }
-
     /// <summary>The delays aim at the preparation, the exit and the next start. The result must be the same for any.</summary>
     [Theory]
     [InlineData(0)]
@@ -80,7 +50,7 @@ public sealed class StopDuringRestartTests
         await node.Daemon.StopAsync();
     }
 
-    private static async Task<Node> StartAsync(TemporaryFolder folder)
+    internal static async Task<Node> StartAsync(TemporaryFolder folder)
     {
         Node node = new(1, folder.Path, ProgramSet.Current);
         try

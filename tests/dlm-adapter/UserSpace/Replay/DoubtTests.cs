@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Cluster.Client;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Client;
@@ -53,6 +54,23 @@ public sealed class DoubtTests
         Assert.True((await cluster.EndsAsync(reader.LockAsync("below", LockMode.EX), "the sub-lock")).Token > below.Token);
         await AssertHeldAsync(cluster, other, "file");
         Assert.Null(absent.LostReason);
+    }
+
+    [Theory]
+    [InlineData(LateHolder.Kill, true)]
+    [InlineData(LateHolder.Fence, false)]
+    public async Task A_paused_holder_in_doubt_does_not_cost_its_node_the_power(LateHolder action, bool isEvicted)
+    {
+        await using RestartingCluster cluster =
+            await RestartingCluster.StartAsync(1, given => given with { Holders = given.Holders with { Action = action } });
+        await using HolderProcess holder = await HolderProcess.StartAsync(cluster[0].Socket, "r");
+        await holder.PauseAsync();
+
+        await cluster[0].RestartAsync(isKilled: true);
+        await cluster.UntilReadyAsync();
+        await AssertHeldAsync(cluster, await cluster[0].ConnectAsync(), "r");
+
+        await Eventually.Holds(() => cluster[0].Daemon.Calls.Split(' ').Contains("evict") == isEvicted, "the policy");
     }
 
     [Fact]
