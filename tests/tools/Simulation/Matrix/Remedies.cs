@@ -15,7 +15,7 @@ internal sealed class Remedies(World world, Terminal terminal)
     /// <summary>The operator has switched it off for good, and has confirmed that.</summary>
     public bool IsConfirmed(Machine machine) => _confirmed.Contains(machine);
 
-    /// <summary>Confirms each absent machine, or starts one that is only stopped, if the status of a present one advises that.</summary>
+    /// <summary>Confirms each absent machine, or starts a stopped one, if a present one's status advises that.</summary>
     /// <returns>Whether there was one.</returns>
     public bool CarryOut(IReadOnlyList<MachineObservation> seen)
     {

@@ -1,6 +1,6 @@
 namespace Cluster.Tests.Support.Matrix;
 
-/// <summary>What was done to one machine, and what its users see. The product gives the status, and can only take an excuse away.</summary>
+/// <summary>What was done to one machine, and what its users see. The product's state can only take an excuse away.</summary>
 public sealed record MachineObservation(string Name)
 {
     /// <summary>It only votes.</summary>
