@@ -30,7 +30,7 @@ public static class QuorumQuestion
     public static QuorumSimulationDocument Answer(QuorumSimulationRequest request, ClusterDocument? cluster) =>
         Answer(request, cluster, forecast: null);
 
-    /// <summary>Answers a question about a cluster, whose forecast knows who would be fenced, and who has the first turn.</summary>
+    /// <summary>Answers a question about a cluster, whose forecast knows who would be fenced, and who goes first.</summary>
     /// <inheritdoc cref="Answer(QuorumSimulationRequest, ClusterDocument?)"/>
     public static QuorumSimulationDocument Answer(
         QuorumSimulationRequest request, ClusterDocument? cluster, ForecastDocument? forecast)
@@ -82,7 +82,10 @@ public static class QuorumQuestion
             InTurn = request.Fail is { Count: > 1 } order ? [.. simulator.FailInTurn(order).Select(Document)] : null,
             Partition = request.Partition is { Count: > 0 } sides ? Document(simulator.Split(sides)) : null,
             Remarks =
-                [.. QuorumRemarks.About(design, simulation, (request.Nodes is null ? cluster?.Engine : null)?.Traits()), .. reasons],
+            [
+                .. QuorumRemarks.About(design, simulation, (request.Nodes is null ? cluster?.Engine : null)?.Traits()),
+                .. reasons,
+            ],
         };
     }
 

@@ -306,7 +306,19 @@ internal sealed partial class RuntimeCluster(
         FencePlanDocument? plan = await OnLoopAsync(
             (own, state, now) => FencingProjection.Plan(state, FactsOf(own, now), node, kind),
             cancellation).ConfigureAwait(false);
-        return plan is null || judged is null ? plan : plan with { Readiness = judged.Readiness, Because = judged.ReadinessBecause };
+        if (plan is null || judged is null)
+        {
+            return plan;
+        }
+
+        Protocol.Command order = new() { FenceOpen = new() { Node = judged.Id, Kind = kind } };
+        string? warning = await Http.WriteWarnings.OfAsync(order, this, cancellation).ConfigureAwait(false);
+        return plan with
+        {
+            Readiness = judged.Readiness,
+            Because = judged.ReadinessBecause,
+            Obstacles = warning is null ? plan.Obstacles : [.. plan.Obstacles, warning],
+        };
     }
 
     /// <inheritdoc/>

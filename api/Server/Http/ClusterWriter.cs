@@ -33,7 +33,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     /// <summary>The cluster with the effect of what was submitted: as it is, or in a dry run as it would be.</summary>
     public ICluster After => _after ?? cluster;
 
-    /// <summary>The services that the submitted commands stop, and the failovers that they end; see <see cref="WriteWarnings"/>.</summary>
+    /// <summary>What the submitted commands stop or end; see <see cref="WriteWarnings"/>.</summary>
     public List<string> Warnings { get; } = [];
 
     private string Author => Who ?? (Caller.Current is { Name.Length: > 0 } named ? named.Name : Caller.Current?.Origin ?? "");
@@ -63,7 +63,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
 
         // The forecast of a large cluster would slow a long series of writes down.
         if (WriteWarnings.MayEndFailover(command) && (IsDry || !seen.IsLarge())
-            && (await After.ForecastAsync(new() { Write = command }, cancellation).ConfigureAwait(false)).Plan?.Warning is { } warning)
+            && await WriteWarnings.OfAsync(command, After, cancellation).ConfigureAwait(false) is { } warning)
         {
             Warnings.Add(warning);
         }

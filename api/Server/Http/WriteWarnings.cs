@@ -1,4 +1,5 @@
 using Cluster.Api.Cli.Http;
+using Cluster.Api.Server.Cluster;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Http;
@@ -10,7 +11,11 @@ internal sealed class WriteWarnings(RequestDelegate next)
     public static bool MayEndFailover(Command command) => command
         is { DeviceConfigure: not null } or { DeviceRemove: not null } or { TopologyConfigure: not null }
         or { SettingsChange: not null } or { ServiceWrite: not null } or { FenceOpen: not null }
-        or { NodeConfigure: { Draining: false, Maintenance: false } and ({ HasVotes: true } or { HasArbiter: true }) };
+        or { NodeConfigure: { Draining: false, Maintenance: false } };
+
+    /// <summary>Null if the command stops no service and ends no failover.</summary>
+    public static async Task<string?> OfAsync(Command command, ICluster cluster, CancellationToken cancellation) =>
+        (await cluster.ForecastAsync(new() { Write = command }, cancellation).ConfigureAwait(false)).Plan?.Warning;
 
     public Task InvokeAsync(HttpContext context)
     {
@@ -21,7 +26,8 @@ internal sealed class WriteWarnings(RequestDelegate next)
             {
                 if (warnings.Count > 0 && context.Response.StatusCode < StatusCodes.Status400BadRequest)
                 {
-                    context.Response.Headers[ApiClient.WarningHeader] = Uri.EscapeDataString(string.Join(". ", warnings.Distinct()));
+                    string text = string.Join(". ", warnings.Distinct());
+                    context.Response.Headers[ApiClient.WarningHeader] = Uri.EscapeDataString(text);
                 }
 
                 return Task.CompletedTask;

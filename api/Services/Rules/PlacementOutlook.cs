@@ -70,15 +70,26 @@ public static class PlacementOutlook
         ],
     };
 
-    /// <summary>The list once the services have gone to the nodes that a change of their definitions asks for.</summary>
-    public static ServiceList AfterMoves(ServiceList list, ServiceList changed) => After(
-        list with { Hosts = changed.Hosts },
-        [
-            .. from service in list.Services
-               join next in changed.Services on service.Name equals next.Name
-               where next.Definition.MoveTo is not null && next.Definition.Round != service.Definition.Round
-               select new ServiceForecastDocument(service.Name, ForecastOutcomes.FailsOver) { Destination = next.Definition.MoveTo },
-        ]);
+    /// <summary>
+    /// The list once a change of the hosts, of the services' nodes, or a move has taken effect. The rest of a changed definition
+    /// is left out: no node has checked it yet, which says nothing of what they will find.
+    /// </summary>
+    public static ServiceList AfterChange(ServiceList list, ServiceList changed)
+    {
+        Dictionary<string, ServiceDefinition> next = changed.Services.ToDictionary(each => each.Name, each => each.Definition);
+        ServiceDocument[] kept = [.. list.Services.Where(each => next.ContainsKey(each.Name))];
+        return After(
+            list with { Hosts = changed.Hosts, Services = [.. kept.Select(each => WithNodes(each, next[each.Name].Spec.Nodes))] },
+            [
+                .. from service in kept
+                   let wish = next[service.Name]
+                   where wish.MoveTo is not null && wish.Round != service.Definition.Round
+                   select new ServiceForecastDocument(service.Name, ForecastOutcomes.FailsOver) { Destination = wish.MoveTo },
+            ]);
+
+        static ServiceDocument WithNodes(ServiceDocument service, IReadOnlyList<string>? nodes) =>
+            service with { Definition = service.Definition with { Spec = service.Definition.Spec with { Nodes = nodes } } };
+    }
 
     /// <summary>What a drain does to a service, other than moving it; null if it moves.</summary>
     public static string? WarningOf(ServiceForecastDocument move) => move.Obstacle switch
@@ -92,7 +103,8 @@ public static class PlacementOutlook
     private static ServiceList Vacated(ServiceList list, string node, ServiceDocument chosen) => list with
     {
         Hosts = [.. list.Hosts.Select(host => host.Name == node ? host with { Unavailable = "is gone" } : host)],
-        Services = [.. list.Services.Select(each => each.Node == node && each.Name != chosen.Name ? each with { Node = null } : each)],
+        Services =
+            [.. list.Services.Select(each => each.Node == node && each.Name != chosen.Name ? each with { Node = null } : each)],
     };
 
     private static ServiceReportDocument Stopped(ServiceReportDocument report) =>

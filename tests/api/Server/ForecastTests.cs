@@ -96,6 +96,9 @@ public sealed class ForecastTests
     [InlineData(3, "maintenance", "drain n1", "if n2 fails afterwards")]
     [InlineData(3, "maintenance", "service move web n2", "if n2 fails afterwards")]
     [InlineData(3, "drain", "fence n1 --reason test --yes", "service web stops, because no other node")]
+    [InlineData(3, "", "fence n2 --kind off --reason test --yes", "if n1 fails afterwards")]
+    [InlineData(3, "", "fence n2 --kind reboot --reason test --yes", null)]
+    [InlineData(3, "", "nodes set n1 --label a=b", null)]
     [InlineData(3, "", "settings set fencing.onDown=off", null)]
     [InlineData(3, "", "service move web n2", null)]
     public async Task Any_write_names_the_failovers_that_it_ends(int size, string before, string write, string? warning)
@@ -116,7 +119,8 @@ public sealed class ForecastTests
         int code = await terminal.RunAsync([.. write.Split(' '), "--who", "ada", "--dry-run"]);
 
         string said = terminal.Error + terminal.Out;
-        Assert.True(code == 0 && (warning is null ? terminal.Error.Length == 0 : said.Contains(warning, StringComparison.Ordinal)), said);
+        Assert.True(code == 0, said);
+        Assert.True(warning is null ? terminal.Error.Length == 0 : said.Contains(warning, StringComparison.Ordinal), said);
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 
 namespace Cluster.Api.Planning.Tests;
 
@@ -17,6 +18,7 @@ public sealed partial class SupervisorTests
         _world.Run(15_000);
 
         Assert.All(_world.Machines, machine => Assert.Equal(2, machine.Extras.Count));
+        Assert.Equal(["n2", "n3"], PlacementOutlook.Without(_world.View, "n1").Select(move => move.Destination).Order());
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using Cluster.Api.Planning;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Http;
 using Cluster.Membership;
+using Protocol = Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -60,17 +61,14 @@ internal static class ForecastProjection
         Do(plan.Maintenance, work.Maintain, empties: false);
         Do(plan.Leave, work.Leave, empties: true);
         Do(plan.Remove, work.Remove, empties: true);
-        if (plan.Write?.FenceOpen is { Kind: not Membership.Protocol.FenceKind.On } fence)
+        if (plan.Write?.FenceOpen is { } fence)
         {
-            // The node comes back, so only what stops meanwhile is worth a word.
-            moves.AddRange(work.State.FindNode(new Consensus.NodeId(fence.Node)) is { } target
-                ? PlacementOutlook.Without(list, target.Name).Where(move => move.Outcome == ForecastOutcomes.Stops)
-                : []);
+            Fence(work.State.FindNode(new Consensus.NodeId(fence.Node)), fence.Kind);
         }
         else if (plan.Write is { } write && work.Write(write) is null)
         {
             facts = write.SettingsChange is null ? facts : facts.With(work.State.Settings.Values);
-            list = PlacementOutlook.AfterMoves(list, ServiceProjection.Of(work.State, facts.Self));
+            list = PlacementOutlook.AfterChange(list, ServiceProjection.Of(work.State, facts.Self));
         }
 
         ForecastDocument after = Copy(work.State, facts with { AgreedTurns = null }, null)(list);
@@ -80,6 +78,23 @@ internal static class ForecastProjection
             Plan = new PlanForecastDocument(moves, warnings.Length == 0 ? null : LargeCluster.Names(warnings, ". ")),
             Nodes = [.. after.Nodes.Where(node => (plan.Node ?? node.Node) == node.Node)],
         };
+
+        // To the others, a node that stays off is like one that has left. One that reboots ends no failover for long.
+        void Fence(NodeRecord? target, Protocol.FenceKind kind)
+        {
+            if (target is not { State: NodeLifeState.Up } || kind == Protocol.FenceKind.On)
+            {
+                return;
+            }
+
+            IReadOnlyList<ServiceForecastDocument> own = PlacementOutlook.Without(list, target.Name);
+            moves.AddRange(own.Where(move => move.Outcome == ForecastOutcomes.Stops));
+            if (kind == Protocol.FenceKind.Off)
+            {
+                _ = work.Drain(target.Id) ?? work.Leave(target.Id);
+                list = PlacementOutlook.After(list, own) with { Hosts = ServiceProjection.Of(work.State, facts.Self).Hosts };
+            }
+        }
 
         void Do(string? name, Func<Consensus.NodeId, string?> step, bool empties)
         {
