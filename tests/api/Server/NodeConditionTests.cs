@@ -49,7 +49,7 @@ public sealed class NodeConditionTests
     }
 
     [Fact]
-    public void A_contact_lasts_until_a_gap_and_a_refusal_is_forgotten()
+    public void A_contact_lasts_until_a_gap_and_a_repeated_refusal_is_shown_for_a_while()
     {
         var contact = new PeerContact();
         TimeSpan gap = TimeSpan.FromSeconds(1);
@@ -60,6 +60,8 @@ public sealed class NodeConditionTests
         Assert.Equal(2 * gap, contact.HeardFor(3000));
         contact.Heard(4000, gap);
         Assert.Equal(gap, contact.HeardFor(5000));
+        contact.Refused(4800, "too old");
+        Assert.Null(contact.RefusalAt(4900));
         contact.Refused(5000, "too old");
         Assert.Equal("too old", contact.RefusalAt(6000));
         Assert.Null(contact.RefusalAt(10_000));

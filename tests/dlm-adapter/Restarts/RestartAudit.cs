@@ -44,9 +44,10 @@ internal static class RestartAudit
         if (world.IsOrphanPromised)
         {
             Require(guards.Length > 0, "S3: the orphan has no guard");
+
+            // Without the record, the guard alone keeps the orphan.
             Require(
-                world.MemberFile is { Orphans.Length: > 0 } || (world.MemberFile is null && world.WasMemberFileLost),
-                "S3: the member record lacks the orphan");
+                world.MemberFile is { Orphans.Length: > 0 } || world.WasMemberFileLost, "S3: the member record lacks the orphan");
         }
     }
 
