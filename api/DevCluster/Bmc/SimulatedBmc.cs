@@ -78,9 +78,9 @@ public sealed class SimulatedBmc : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        _socket.Dispose();
         await _loop;
         await Task.WhenAll(_delayed);
+        _socket.Dispose(); // Last: a UdpClient that is disposed during a send throws a NullReferenceException.
         _stop.Dispose();
     }
 
