@@ -74,12 +74,7 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
         ReturnSuperseded(each => each.Next == ticket);
         entry.Tickets--;
         SetIdle(entry, ticket, isIdle: false);
-        if (ticket.IsEvicted && --entry.Evicted == 0 && entry.Tickets > 0)
-        {
-            // The process has reacted, and its other sessions are in order.
-            effects.Enqueue(new SuccessionEffect.Call(HolderCall.EndEviction, entry.Name));
-        }
-
+        EndEviction(entry, ticket);
         CallIfDue(entry);
     }
 
@@ -93,6 +88,7 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
     public void Supersede(HolderTicket inDoubt, HolderTicket next, SessionName known)
     {
         _superseded.Add((inDoubt, next, known));
+        EndEviction(_entries[inDoubt.Name], inDoubt);
         if (Mutants.IsOn(mutations, SuccessionMutations.ReplayAnswerTrusted))
         {
             ReturnSuperseded(each => each.Next == next);
@@ -205,6 +201,17 @@ internal sealed class Registrations(Queue<SuccessionEffect> effects, SuccessionM
     {
         entry.Mark?.Remove();
         (entry.Mark, entry.Marking, entry.IsMarkRefused) = (null, null, false);
+    }
+
+    // The process has reacted. The timeout ends if its other sessions are in order too.
+    private void EndEviction(Entry entry, HolderTicket ticket)
+    {
+        if (ticket.IsEvicted && --entry.Evicted == 0 && entry.Tickets > 0)
+        {
+            effects.Enqueue(new SuccessionEffect.Call(HolderCall.EndEviction, entry.Name));
+        }
+
+        ticket.IsEvicted = false;
     }
 
     private void ReturnSuperseded(Predicate<(HolderTicket InDoubt, HolderTicket Next, SessionName Known)> isOver)
