@@ -10,6 +10,7 @@ import threading
 import time
 
 from ._link import Link, wait_for
+from ._record import Record
 from ._starts import STARTS
 from ._wire import Message, connect, encode
 
@@ -32,14 +33,19 @@ class Holders:
         with self._gate:
             self._used[identity(welcome)] = space, welcome
 
-    def remove(self, path: str, space: bytes, welcome: Message, is_confirmed: bool) -> None:
-        """Unless lockd has confirmed the session's end, reports it in the background until that succeeds."""
+    def remove(self, path: str, space: bytes, welcome: Message, is_confirmed: bool, record: Record | None = None) -> None:
+        """Unless lockd has confirmed the session's end, reports it in the background until that succeeds.
+
+        The record is closed only then, so that the next program makes the report if this one calls `exec` first.
+        """
         with self._gate:
             self._used.pop(identity(welcome), None)
         if not is_confirmed and welcome.number("holder_scope"):
             self._unheard[identity(welcome)] = path, space
             with contextlib.suppress(RuntimeError):  # Without a thread, the exit of the process releases it.
-                _thread.start_new_thread(STARTS.of(self._report, path, space, welcome, os.getpid()), ())
+                _thread.start_new_thread(STARTS.of(self._report_and_close, path, space, welcome, os.getpid(), record), ())
+                return
+        _close(record)
 
     def owes_report(self, path: str, space: bytes) -> bool:
         """Whether a lockd may have restored locks that this process has released, and has not heard of that yet."""
@@ -58,6 +64,11 @@ class Holders:
             and used.number("member") <= welcome.number("member")
             for used_space, used in self._used.copy().values()
         )
+
+    def _report_and_close(self, path: str, space: bytes, welcome: Message, process: int, record: Record | None) -> None:
+        self._report(path, space, welcome, process)
+        if os.getpid() == process:
+            _close(record)
 
     def _report(self, path: str, space: bytes, welcome: Message, process: int) -> None:
         pause, was_declined = 0.05, False
@@ -92,6 +103,12 @@ class Holders:
                 daemon.sendall(welcome.number("member").to_bytes(8, "little"), socket.MSG_NOSIGNAL)
                 return daemon.recv(1) == b"\x01"
         return False
+
+
+def _close(record: Record | None) -> None:
+    if record:
+        with contextlib.suppress(OSError):
+            record.close()
 
 
 def identity(welcome: Message) -> tuple[int, int]:

@@ -310,7 +310,10 @@ class Session:
         """Gives up all of lockd's sessions but the one that has taken over the locks."""
         for key, welcome in {identity(each): each for each in self._welcomes}.items():
             if not successor or key != identity(successor):
-                HOLDERS.remove(self._path, self._space, welcome, self._is_confirmed)
+                record = None  # It names the session's own member, which comes first.
+                if not successor:
+                    record, self.table.record = self.table.record, None
+                HOLDERS.remove(self._path, self._space, welcome, self._is_confirmed, record)
         self._welcomes = [successor] if successor else []
         if self.table.record:
             with contextlib.suppress(OSError):

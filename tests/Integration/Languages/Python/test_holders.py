@@ -2,14 +2,15 @@
 
 import socket
 import unittest
+import unittest.mock
 
 from clusterd._holders import Holders
 from clusterd._wire import Message, encode
-from support import DEADLINE
+from support import DEADLINE, until
 
 
-def welcome(member, session=1):
-    return Message("Welcome", encode("Welcome", member=member, session=session, holder_scope=member, stop_socket=b"stop.sock"))
+def welcome(member, session=1, stop_socket=b"stop.sock"):
+    return Message("Welcome", encode("Welcome", member=member, session=session, holder_scope=member, stop_socket=stop_socket))
 
 
 def next_release(daemon):
@@ -33,3 +34,14 @@ class HolderTests(unittest.TestCase):
                 self.assertEqual(0, next_release(daemon))
                 holders.remove("absent.sock", b"jobs", used, is_confirmed=True)
                 self.assertIn(5, (next_release(daemon) for _ in range(DEADLINE)))
+
+    def test_the_record_for_the_next_program_stays_until_the_release_is_reported(self):
+        record = unittest.mock.Mock()
+
+        Holders().remove("absent.sock", b"jobs", welcome(7, stop_socket=b"late.sock"), is_confirmed=False, record=record)
+
+        record.close.assert_not_called()
+        with socket.create_server("late.sock", family=socket.AF_UNIX) as daemon:
+            daemon.settimeout(DEADLINE)
+            self.assertEqual(7, next_release(daemon))
+        until(lambda: record.close.called, "the record to be closed")
