@@ -11,14 +11,6 @@ namespace Cluster.Api.Server.Hosting;
 /// <content>What is checked before a node runs.</content>
 internal sealed partial class Daemon
 {
-    /// <summary>Reads the certificates and keys, without which no daemon starts.</summary>
-    /// <exception cref="ConfigurationException">One can't be used.</exception>
-    public static ApiCredentials TryKeyFiles(DaemonConfiguration configuration)
-    {
-        TryCertificates(configuration);
-        return LoadCredentials(configuration);
-    }
-
     private static void TryCertificates(DaemonConfiguration configuration)
     {
         try

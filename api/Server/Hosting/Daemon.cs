@@ -57,7 +57,8 @@ internal sealed partial class Daemon : IAsyncDisposable
     /// <param name="means">What stands for the machine.</param>
     internal static Daemon Create(DaemonConfiguration configuration, GuardMeans means)
     {
-        ApiCredentials credentials = TryKeyFiles(configuration);
+        TryCertificates(configuration);
+        ApiCredentials credentials = LoadCredentials(configuration);
         PodEnvironment pod = PodEnvironment.Read(Environment.GetEnvironmentVariable, configuration.Placement);
         PlugInProcess? plugIns = null;
         try

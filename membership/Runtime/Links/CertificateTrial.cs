@@ -41,7 +41,9 @@ internal static class CertificateTrial
             ended.TrySetResult(null);
         }
 
+        // A handshake also breaks off when the peer restarts.
         return await ended.Task.ConfigureAwait(false) is { Kind: LinkFailureKind.Tls } failure
+            && failure.Reason.Contains("certificate", StringComparison.Ordinal)
             ? $"a new connection to {peer.Name} fails: {failure.Reason}"
             : null;
     }

@@ -85,9 +85,10 @@ internal sealed partial class Restarter(
         RestartRefusal? refusal;
         try
         {
-            refusal = Objection() ?? (ReleaseFit.Parse(await readNextVersion().ConfigureAwait(false)) is { } next
+            refusal = await ObjectionAsync().ConfigureAwait(false);
+            refusal ??= ReleaseFit.Parse(await readNextVersion().ConfigureAwait(false)) is { } next
                 ? await PrepareForAsync(next, isDry).ConfigureAwait(false)
-                : new("the installed clusterd did not report its version; check 'clusterd --version'", IsTemporary: true));
+                : new("the installed clusterd did not report its version; check 'clusterd --version'", IsTemporary: true);
         }
         catch (RuntimeStoppedException)
         {
@@ -107,7 +108,6 @@ internal sealed partial class Restarter(
         NodeRuntime runtime = _runtime!;
         RestartRefusal? refusal = await CheckLevelAsync(next).ConfigureAwait(false)
             ?? guard?.CheckNextProgram(next)
-            ?? await runtime.CheckCertificatesAsync().ConfigureAwait(false)
             ?? await runtime.PrepareRestartAsync(configuration.RestartGrace, isDry: true).ConfigureAwait(false)
             ?? await WaitForWatchdogAsync().ConfigureAwait(false)
             ?? (isDry ? null : await runtime.PrepareRestartAsync(configuration.RestartGrace, isDry).ConfigureAwait(false));
@@ -151,13 +151,13 @@ internal sealed partial class Restarter(
     private static partial void LogRefused(ILogger log, string reason);
 
     /// <summary>What would keep the next daemon from resuming, and so have the node fenced or reset.</summary>
-    private RestartRefusal? Objection()
+    private async Task<RestartRefusal?> ObjectionAsync()
     {
         DaemonConfiguration next;
         try
         {
             next = ConfigurationFile.Load(configuration.File);
-            _ = Daemon.TryKeyFiles(next);
+            await Daemon.Create(next).DisposeAsync().ConfigureAwait(false);
         }
         catch (ConfigurationException)
         {
@@ -166,6 +166,9 @@ internal sealed partial class Restarter(
                 + "newer release only after the upgrade");
         }
 
-        return ChangeOf(configuration, next) is { } change ? new(change) : null;
+        // The next daemon tries other files itself, and goes back if they bring no lease.
+        return ChangeOf(configuration, next) is { } change ? new(change)
+            : next.PeerTls == configuration.PeerTls ? await _runtime!.CheckCertificatesAsync().ConfigureAwait(false)
+            : null;
     }
 }
