@@ -10,7 +10,7 @@ internal sealed class WriteWarnings(RequestDelegate next)
     /// <summary>The answers about a drain, a maintenance and a leave have a field for their warning.</summary>
     public static bool MayEndFailover(Command command) => command
         is { DeviceConfigure: not null } or { DeviceRemove: not null } or { TopologyConfigure: not null }
-        or { SettingsChange: not null } or { ServiceWrite: not null } or { FenceOpen: not null }
+        or { SettingsChange: not null } or { ServiceWrite: not null } or { FenceOpen: not null } or { DrillOpen: not null }
         or { NodeConfigure: { Draining: false, Maintenance: false } };
 
     /// <summary>Null if the command stops no service and ends no failover.</summary>

@@ -71,24 +71,33 @@ public static class PlacementOutlook
     };
 
     /// <summary>
-    /// The list once a change of the hosts, of the services' nodes, or a move has taken effect. The rest of a changed definition
+    /// The list once a change of the hosts, of where services may run, or a move has taken effect. The rest of a changed definition
     /// is left out: no node has checked it yet, which says nothing of what they will find.
     /// </summary>
     public static ServiceList AfterChange(ServiceList list, ServiceList changed)
     {
         Dictionary<string, ServiceDefinition> next = changed.Services.ToDictionary(each => each.Name, each => each.Definition);
         ServiceDocument[] kept = [.. list.Services.Where(each => next.ContainsKey(each.Name))];
+        list = list with { Hosts = changed.Hosts, Services = [.. kept.Select(each => WithPlaces(each, next[each.Name]))] };
         return After(
-            list with { Hosts = changed.Hosts, Services = [.. kept.Select(each => WithNodes(each, next[each.Name].Spec.Nodes))] },
+            list,
             [
-                .. from service in kept
-                   let wish = next[service.Name]
-                   where wish.MoveTo is not null && wish.Round != service.Definition.Round
-                   select new ServiceForecastDocument(service.Name, ForecastOutcomes.FailsOver) { Destination = wish.MoveTo },
+                .. from service in list.Services
+                   let destination = DestinationOf(service, next[service.Name])
+                   where destination is not null
+                   select new ServiceForecastDocument(service.Name, ForecastOutcomes.FailsOver) { Destination = destination },
             ]);
 
-        static ServiceDocument WithNodes(ServiceDocument service, IReadOnlyList<string>? nodes) =>
-            service with { Definition = service.Definition with { Spec = service.Definition.Spec with { Nodes = nodes } } };
+        string? DestinationOf(ServiceDocument service, ServiceDefinition wish) =>
+            service.Node is { } holder && !ServicePlacement.Allows(service, holder)
+                ? ServicePlacement.Destination(list, service, [holder])
+                : wish.Round != service.Definition.Round ? wish.MoveTo : null;
+
+        static ServiceDocument WithPlaces(ServiceDocument service, ServiceDefinition wish) => service with
+        {
+            Definition =
+                service.Definition with { Spec = service.Definition.Spec with { Nodes = wish.Spec.Nodes }, Apart = wish.Apart },
+        };
     }
 
     /// <summary>What a drain does to a service, other than moving it; null if it moves.</summary>

@@ -97,6 +97,7 @@ public sealed class ForecastTests
     [InlineData(3, "maintenance", "service move web n2", "if n2 fails afterwards")]
     [InlineData(3, "drain", "fence n1 --reason test --yes", "service web stops, because no other node")]
     [InlineData(3, "", "fence n2 --kind off --reason test --yes", "if n1 fails afterwards")]
+    [InlineData(4, "", "fence n4 --kind off --reason test --yes", "if n1 fails afterwards, there is no quorum")]
     [InlineData(3, "", "fence n2 --kind reboot --reason test --yes", null)]
     [InlineData(3, "", "nodes set n1 --label a=b", null)]
     [InlineData(3, "", "settings set fencing.onDown=off", null)]
@@ -138,11 +139,13 @@ public sealed class ForecastTests
     }
 
     [Fact]
-    public async Task A_drain_names_the_service_that_it_stops()
+    public async Task A_drain_or_a_drill_names_the_service_that_it_stops()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(WithService(3));
         Do(api.Cluster, new() { NodeConfigure = new() { Node = 2, Who = "ada", Draining = true } });
         var terminal = new Terminal(api.Address.ToString());
+        ForecastDocument drill = await AskAsync(api.Cluster, new() { Write = new() { DrillOpen = new() { Node = 1 } } });
+        Assert.StartsWith("service web stops", drill.Plan!.Warning, StringComparison.Ordinal);
 
         Assert.Equal(0, await terminal.RunAsync(["drain", "n1", "--who", "ada"]));
 

@@ -65,6 +65,10 @@ internal static class ForecastProjection
         {
             Fence(work.State.FindNode(new Consensus.NodeId(fence.Node)), fence.Kind);
         }
+        else if (plan.Write?.DrillOpen is { } drill)
+        {
+            Fence(work.State.FindNode(new Consensus.NodeId(drill.Node)), Protocol.FenceKind.Reboot);
+        }
         else if (plan.Write is { } write && work.Write(write) is null)
         {
             facts = write.SettingsChange is null ? facts : facts.With(work.State.Settings.Values);
@@ -79,7 +83,7 @@ internal static class ForecastProjection
             Nodes = [.. after.Nodes.Where(node => (plan.Node ?? node.Node) == node.Node)],
         };
 
-        // To the others, a node that stays off is like one that has left. One that reboots ends no failover for long.
+        // A node that reboots ends no failover for long.
         void Fence(NodeRecord? target, Protocol.FenceKind kind)
         {
             if (target is not { State: NodeLifeState.Up } || kind == Protocol.FenceKind.On)
@@ -91,7 +95,7 @@ internal static class ForecastProjection
             moves.AddRange(own.Where(move => move.Outcome == ForecastOutcomes.Stops));
             if (kind == Protocol.FenceKind.Off)
             {
-                _ = work.Drain(target.Id) ?? work.Leave(target.Id);
+                _ = work.SwitchOff(target);
                 list = PlacementOutlook.After(list, own) with { Hosts = ServiceProjection.Of(work.State, facts.Self).Hosts };
             }
         }

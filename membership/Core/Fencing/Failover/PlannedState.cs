@@ -20,18 +20,14 @@ public sealed class PlannedState(StateImage image, QuorumPolicy quorum)
     public ClusterState State { get; } = image.ToState();
 
     /// <summary>Drains a node, until it is in no group.</summary>
-    public string? Drain(NodeId node)
-    {
-        string? refusal = Try(new Command { NodeConfigure = new() { Node = node.Value, Who = Who, Draining = true } });
-        GroupLeave[] leaves =
-        [
-            .. from each in State.Groups
-               from record in each.Members
-               where record.Member.Node == node
-               select new GroupLeave { Group = each.Name, Member = record.Member.Id.Value, Nonce = record.Nonce },
-        ];
-        return leaves.Aggregate(refusal, (first, leave) => first ?? Try(new Command { GroupLeave = leave })) ?? Settle();
-    }
+    public string? Drain(NodeId node) =>
+        Try(new Command { NodeConfigure = new() { Node = node.Value, Who = Who, Draining = true } })
+        ?? LeaveGroups(node) ?? Settle();
+
+    /// <summary>Stops a member that stays off. Unlike one that leaves, it hands no vote over.</summary>
+    public string? SwitchOff(NodeRecord member) =>
+        LeaveGroups(member.Id)
+        ?? Try(new Command { NodeLeave = new() { Node = member.Id.Value, Incarnation = member.Incarnation.Value } }) ?? Settle();
 
     /// <summary>Puts a node into maintenance.</summary>
     public string? Maintain(NodeId node) =>
@@ -57,6 +53,18 @@ public sealed class PlannedState(StateImage image, QuorumPolicy quorum)
         string? refusal = Try(command);
         _quorum = refusal is null && command.SettingsChange is not null ? State.Settings.Values.Quorum : _quorum;
         return refusal ?? Settle();
+    }
+
+    private string? LeaveGroups(NodeId node)
+    {
+        GroupLeave[] leaves =
+        [
+            .. from each in State.Groups
+               from record in each.Members
+               where record.Member.Node == node
+               select new GroupLeave { Group = each.Name, Member = record.Member.Id.Value, Nonce = record.Nonce },
+        ];
+        return leaves.Aggregate((string?)null, (first, leave) => first ?? Try(new Command { GroupLeave = leave }));
     }
 
     private string? Try(Command command) => State.Try(command, 0) is { Accepted: false } outcome ? outcome.Detail : null;
