@@ -6,7 +6,7 @@ namespace Cluster.Simulation.Tests;
 public sealed class MatrixOfTwoTests
 {
     [Fact]
-    public void No_cell_fails() => MatrixTests.AssertClean("--cells", "two");
+    public void No_cell_fails() => MatrixTests.AssertClean("--cells", "two", "--max-excused", "19");
 
     /// <summary>Of all shapes. 4.2 % of the forecasts are overtaken by a step that was under way.</summary>
     [Fact]

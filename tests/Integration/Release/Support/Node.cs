@@ -36,6 +36,9 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     /// <summary>Further options for each start of lockd.</summary>
     public IReadOnlyList<string> LockdOptions { get; set; } = [];
 
+    /// <summary>If set, all starts of the daemon belong to this one boot of the machine.</summary>
+    public Guid? BootId { get; init; }
+
     public Service? Daemon { get; private set; }
 
     public Service? Lockd { get; private set; }
@@ -82,7 +85,9 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
             """);
 
     /// <summary>Starts clusterd and waits until it serves its API.</summary>
-    public Task LaunchDaemonAsync() => (Daemon = Start(Programs.Clusterd, "--config", "clusterd.yaml")).ReadyAsync();
+    public Task LaunchDaemonAsync() => (Daemon = BootId is null
+        ? Start(Programs.Clusterd, "--config", "clusterd.yaml")
+        : Start("env", $"CLUSTER_BOOT_ID={BootId}", Programs.Clusterd, "--config", "clusterd.yaml")).ReadyAsync();
 
     /// <summary>Starts clusterd and waits until the node is a member and has the cluster's settings.</summary>
     public async Task StartDaemonAsync()

@@ -25,7 +25,9 @@ public sealed class UnplannedRestartTests
     public async Task A_daemon_that_crashes_while_lockd_is_away_resumes_for_the_holders()
     {
         using TemporaryFolder folder = new();
-        await using Node node = await StopDuringRestartTests.StartAsync(folder);
+        await using Node node = new(1, folder.Path, ProgramSet.Current) { BootId = Guid.NewGuid() };
+        node.Configure([node]);
+        await node.StartDaemonAsync();
         await node.StartLockdAsync();
         await using LockdClient client = await LockdClient.ConnectAsync(node.LockdSocket, LocalCluster.UserSpaceSpace);
         await using HeldLock held = await Eventually.Ends(client.LockAsync("r", LockMode.EX).AsTask(), "the lock");
@@ -36,8 +38,9 @@ public sealed class UnplannedRestartTests
         await node.StartDaemonAsync();
         await node.StartLockdAsync();
 
+        Assert.True(incarnation == (await node.GetAsync("/v1/nodes/n1")).Text("incarnation"), node.Tails);
         await (await Eventually.Ends(client.LockAsync("next", LockMode.EX).AsTask(), "the replay")).DisposeAsync();
-        Assert.Equal((true, incarnation), (held.IsValid, (await node.GetAsync("/v1/nodes/n1")).Text("incarnation")));
+        Assert.True(held.IsValid);
     }
 
     [Fact]
