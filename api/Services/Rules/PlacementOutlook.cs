@@ -71,8 +71,8 @@ public static class PlacementOutlook
     };
 
     /// <summary>
-    /// The list once a change of the hosts, of where services may run, or a move has taken effect. The rest of a changed definition
-    /// is left out: no node has checked it yet, which says nothing of what they will find.
+    /// The list once a change of the hosts, of where services may run, or a move has taken effect. The rest of a changed
+    /// definition is left out: no node has checked it yet, which says nothing of what they will find.
     /// </summary>
     public static ServiceList AfterChange(ServiceList list, ServiceList changed)
     {
