@@ -116,10 +116,10 @@ class Session:
     def _replay(self) -> Iterator[float]:
         former, left = self._welcomes[0], self._window_s
         if self in LOST:
-            if self.table.owed or time.monotonic() >= self._report_at:
-                yield from self._report_kept(former)
+            is_due = self.table.owed or time.monotonic() >= self._report_at
+            needs_replay = is_due and (yield from self._report_kept(former))
             # At a lockd before 0.9.0, only a replay can release some locks of such a session. The others stay lost.
-            if not (self.table.owed and self._window_s and (yield from self._try_replay(former, left))):
+            if not (needs_replay and self.table.owed and self._window_s and (yield from self._try_replay(former, left))):
                 yield _TICK_S
             return
         while left > 0 and self._window_s:
@@ -136,22 +136,28 @@ class Session:
             left -= min(time.monotonic(), tried + _PAUSE_S) - began  # A pause of this process while it sleeps does not count.
         self._lose(UnavailableError(self.problem))
 
-    def _report_kept(self, former: Message) -> Iterator[float]:
-        """Releases the locks of a lost session but those that are still in use. It is retired, so they only become fewer."""
+    def _report_kept(self, former: Message) -> Generator[float, None, bool]:
+        """Releases the locks of a lost session but those that are still in use. It is retired, so they only become fewer.
+
+        Returns whether that can't be done with the lockd that runs. An absent one does not count: the next may be able to.
+        """
         owed, kept = self.table.owed.copy(), self.table.held()
         self._report_at = time.monotonic() + _REPORT_S
         if len(kept) > _MAX_KEPT:
-            return
+            return True
         member = former.number("member")
         report = encode("ReleaseHolder", member=member, partly=encode("Resume", member=member, session=former.number("session")))
+        is_declined = False
         with contextlib.suppress(OSError):
             link = self.link = Link(self._path)
+            is_declined = True
             link.send(release_holder=report + b"".join(encode("ReleaseHolder", kept=each.number) for each in kept))
             answer = yield from self._expect(link, "HolderReleased", float("inf"))
             if answer.kind == "HolderReleased" and answer.number("is_partly_done"):
                 self.table.owed -= owed - {each.name for each in kept if each.is_released}
-                self._report_at = float("inf")
+                self._report_at, is_declined = float("inf"), False
         self._disconnect()
+        return is_declined
 
     def _try_replay(self, former: Message, timeout: float) -> Generator[float, None, bool]:
         deadline = time.monotonic() + timeout

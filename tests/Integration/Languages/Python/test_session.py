@@ -9,8 +9,10 @@ import signal
 import threading
 import time
 import unittest
+import unittest.mock
 
 import clusterd
+from clusterd._session import Session
 from support import DEADLINE, clusterctl, end_sessions, in_thread, start_lockds
 
 
@@ -140,10 +142,12 @@ class FaultTests(unittest.TestCase):
         first, second = self.here.locks.acquire("one"), self.here.locks.acquire("two")
         self.here.stop()
         self.assertTrue(second.lost.wait(DEADLINE))
-        first.release()
-        self.here.start()
-        self.there.take_and_release("one")
+        with unittest.mock.patch.object(Session, "_try_replay", autospec=True, side_effect=Session._try_replay) as replay:
+            first.release()
+            self.here.start()
+            self.there.take_and_release("one")
         self.assertTrue(self.there.is_busy("two"))
+        replay.assert_not_called()  # A replay would hide the other lost lock from the status and from --late-holder.
         second.release()
         self.there.take_and_release("two")
 
