@@ -41,9 +41,7 @@ internal static class CertificateTrial
             ended.TrySetResult(null);
         }
 
-        // A handshake also breaks off when the peer restarts.
-        return await ended.Task.ConfigureAwait(false) is { Kind: LinkFailureKind.Tls } failure
-            && failure.Reason.Contains("certificate", StringComparison.Ordinal)
+        return await ended.Task.ConfigureAwait(false) is { Kind: LinkFailureKind.Tls, IsBrokenHandshake: false } failure
             ? $"a new connection to {peer.Name} fails: {failure.Reason}"
             : null;
     }

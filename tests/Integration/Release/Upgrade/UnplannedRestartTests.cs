@@ -21,6 +21,22 @@ public sealed class UnplannedRestartTests
         await node.Daemon!.StopAsync();
     }
 
+    [Theory]
+    [InlineData("HUP")]
+    [InlineData("USR2")]
+    public async Task A_signal_is_refused_if_the_next_daemon_could_not_read_its_key(string signal)
+    {
+        using TemporaryFolder folder = new();
+        await using Node node = await StopDuringRestartTests.StartAsync(folder);
+        string incarnation = (await node.GetAsync("/v1/nodes/n1")).Text("incarnation");
+        node.Configure([node], peerTls: "{ ca: absent.crt, certificate: absent.crt, key: absent.key }");
+
+        await node.Daemon!.SignalAsync(signal);
+
+        await Eventually.Holds(() => node.Tails.Contains("Can't restart", StringComparison.Ordinal), "a refusal", () => node.Tails);
+        Assert.Equal(incarnation, (await node.GetAsync("/v1/nodes/n1")).Text("incarnation"));
+    }
+
     [Fact]
     public async Task A_daemon_that_crashes_while_lockd_is_away_resumes_for_the_holders()
     {
