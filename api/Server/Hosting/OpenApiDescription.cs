@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Hosting.OpenApi;
@@ -140,7 +141,9 @@ internal static class OpenApiDescription
                 answer.Example = OperationExamples.Answer(name);
             }
 
-            response.Headers = DryRun.IsWrite(method) ? Headers((DryRun.Header, "true after a dry run: nothing was changed."))
+            response.Headers = DryRun.IsWrite(method) ? Headers(
+                    (DryRun.Header, "true after a dry run: nothing was changed."),
+                    (ApiClient.WarningHeader, "Percent-encoded: the services that the write stops, and the failovers that it ends."))
                 : IsRead(method, path) ? Headers(
                     (ReadConsistency.AppliedHeader, "The log index up to which the response is complete."),
                     (ReadConsistency.ContactHeader, "Milliseconds since the node last knew that its leader had a majority; absent if it never has since it started."),
