@@ -180,7 +180,7 @@ public static class AttentionCauses
     /// <summary>A daemon could not start with its changed configuration, and runs with the former one.</summary>
     public const string ReloadFailed = "reload-failed";
 
-    /// <summary>A maintenance keeps a service, or one of two nodes, from failing over.</summary>
+    /// <summary>A maintenance or a lack of votes keeps a service, or one of two nodes, from failing over.</summary>
     public const string NoFailover = "no-failover";
 
     /// <summary>All that this release reports.</summary>

@@ -183,6 +183,22 @@ public sealed class ForecastTests
     }
 
     [Theory]
+    [InlineData(true, "n1")]
+    [InlineData(false, null)]
+    public async Task A_pair_without_two_node_mode_needs_attention_for_its_services(bool hasService, string? subject)
+    {
+        FakeCluster cluster = hasService ? WithService(2) : Ready(2);
+        Do(cluster, new() { SettingsChange = new() { BasedOn = 2, Settings = ClusterSettings.Default.ToSettings(), Who = "ada" } });
+        cluster.ShowObstacles();
+
+        ClusterDocument status = await cluster.ReadAsync(CancellationToken.None);
+
+        AttentionDocument? item = status.Attention.SingleOrDefault(each => each.Cause == AttentionCauses.NoFailover);
+        Assert.Equal(subject, item?.Subject);
+        Assert.Equal(hasService, item?.Remedy.Contains("quorum.twoNode", StringComparison.Ordinal) == true);
+    }
+
+    [Theory]
     [InlineData(2, "", 0)]
     [InlineData(2, "manual", 0)]
     [InlineData(2, "", 2)]

@@ -120,9 +120,11 @@ internal static class ReadinessAdvice
                 $"see the result of each probe: clusterctl readiness {node.Name}");
         }
 
-        foreach (NodeDocument node in members[AttentionCauses.NoFailover].Concat(members[AttentionCauses.FenceDegraded]))
+        IEnumerable<NodeDocument> fenceable =
+            members[AttentionCauses.NoFailover].Concat(members[AttentionCauses.FenceDegraded]).Concat(members[null]);
+        foreach (NodeDocument node in fenceable)
         {
-            if (node.FailoverObstacle is { Kind: FailoverObstacle.Maintenance } why)
+            if (node.FailoverObstacle is { } why && NeedsAttention(node, why, view))
             {
                 yield return Advice.Warning(
                     AttentionCauses.NoFailover, node.Name, $"{node.Name} would not fail over", why.Reason, why.Remedy);
@@ -154,8 +156,21 @@ internal static class ReadinessAdvice
     }
 
     /// <summary>
-    /// Too few votes and manual fencing are an operator's choice. They are no problem in the status, which could never be
-    /// healthy otherwise; readiness and the doctor report them.
+    /// Nobody defines a service on several nodes so that it stops with the first, so too few votes are no choice then. While a
+    /// node is missing, its own item says that.
+    /// </summary>
+    private static bool NeedsAttention(NodeDocument node, FailoverObstacleDocument why, ClusterDocument view) => why.Kind switch
+    {
+        FailoverObstacle.Maintenance => node.ReadinessCause is not null,
+        FailoverObstacle.Votes => view.Nodes.Count > 1
+            && view.Services?.Any(service => service.Node == node.Name) == true
+            && view.Nodes.All(each => each.State == NodeState.Up),
+        _ => false,
+    };
+
+    /// <summary>
+    /// Too few votes and manual fencing can be an operator's choice. They are no problem of the node in the status, which could
+    /// never be healthy otherwise; readiness and the doctor report them.
     /// </summary>
     private static NodeDocument Obstructed(NodeDocument node, FailoverObstacleDocument obstacle) => node with
     {
