@@ -76,6 +76,17 @@ public sealed class PlannedWorkTests
         Assert.Equal(mutant == RestartMutations.None, rig.FirstOrderOf(2) < rig.FirstOrderOf(1));
     }
 
+    [Fact]
+    public void The_node_with_the_only_current_copy_of_a_disk_wins_against_a_favoured_one()
+    {
+        var rig = new FencingRig(2);
+        Label mark = new() { Key = NodeLabels.SoleCopyPrefix + "r0", Value = "now" };
+        Configure(rig, new() { Node = 2, SetLabels = true, Labels = { mark } });
+        rig.Disturb(rig[1], 60, cuts: true);
+
+        Assert.True(rig.FirstOrderOf(2) < rig.FirstOrderOf(1));
+    }
+
     [Tier(Tier.Shipped)]
     [Sample]
     [Theory]

@@ -34,7 +34,7 @@ public static class FirstTurn
 
     /// <summary>Whether a node lets its peer go first, whichever is chosen.</summary>
     internal static bool Yields(NodeRecord node, NodeRecord peer, ClusterState state) =>
-        node.Intent == NodeIntent.Drain && IsWorking(peer, state);
+        (node.Intent == NodeIntent.Drain || (HasSoleCopy(peer, state) && !HasSoleCopy(node, state))) && IsWorking(peer, state);
 
     internal static bool IsWorking(NodeRecord node, ClusterState state) =>
         node is { Intent: NodeIntent.Serve, State: NodeLifeState.Up } && state.OpenOperation(node.Id, node.Incarnation) is null;
@@ -42,6 +42,9 @@ public static class FirstTurn
     private static bool? Chosen(NodeRecord node, NodeRecord other, QuorumPolicy policy) =>
         Greater(PriorityOf(node.Labels, policy.TwoNodePriority), PriorityOf(other.Labels, policy.TwoNodePriority))
         ?? Greater(policy.TwoNodeFavoured == node.Id ? 1 : 0, policy.TwoNodeFavoured == other.Id ? 1 : 0);
+
+    private static bool HasSoleCopy(NodeRecord node, ClusterState state) =>
+        state.FeatureLevel >= FeatureLevels.Rules && node.Labels.Keys.Any(NodeLabels.IsSoleCopy);
 
     private static bool? Greater(long own, long others) => own == others ? null : own > others;
 
