@@ -56,19 +56,20 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
     {
         api.Deadline = TimeSpan.FromSeconds(5);
         DrbdState? state = null;
+        SoleCopy? record = null;
         try
         {
             // In this order: a handler that runs after the look at DRBD writes the mark again.
-            SoleCopy record = await SoleCopy.ReadAsync(api, resource, cancellation).ConfigureAwait(false);
+            record = await SoleCopy.ReadAsync(api, resource, cancellation).ConfigureAwait(false);
             state = await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false);
             await UpdateAsync(record, resource, state, cancellation).ConfigureAwait(false);
             record.RequireNoneElsewhere();
         }
         catch (CliException error)
         {
-            // A primary must not give its service up because the daemon restarts.
+            // A primary must not give its service up because the daemon restarts. One that was forced must not begin it.
             state ??= await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false);
-            if (!state.IsPrimary)
+            if (!state.IsPrimary || (record is { Elsewhere: not null, IsHere: false } && !state.IsPeerUpToDate))
             {
                 throw;
             }
@@ -78,8 +79,13 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
 
         return state switch
         {
+            { IsUpToDate: true, IsPrimary: false, IsPeerUpToDate: false } when record is { IsCurrent: false } =>
+                $"The disk of {resource} is UpToDate here. Without quorum it is not known whether the peer has newer data.",
             { IsUpToDate: true } => $"This node has the current data of {resource}.",
-            { Disks: [] } => throw new CliException(ExitCode.Refused, $"{resource} is down here. Start drbd@{resource}.target."),
+            { IsWhole: true, IsConnected: false } when record is { IsHere: true, IsCurrent: true } =>
+                $"Only this node has the current data of {resource}.",
+            { Disks: [] } =>
+                throw new CliException(ExitCode.Refused, $"{resource} is down here. Run 'drbdadm adjust {resource}'."),
             _ => throw new CliException(
                 ExitCode.Refused,
                 $"The disk of {resource} is {string.Join(", ", state.Disks.Distinct())} here. See 'drbdadm status {resource}'."),
@@ -95,7 +101,12 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
             if (await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false) is { IsFrozen: true })
             {
                 await record.ClaimAsync(cancellation).ConfigureAwait(false);
-                await DrbdState.RunAsync("drbdadm", ["resume-io", resource], console, cancellation).ConfigureAwait(false);
+
+                // drbdadm would fail on a mistake in the file of any resource, which may be why the handler was not called.
+                foreach (string minor in state.Minors)
+                {
+                    await DrbdState.RunAsync("drbdsetup", ["resume-io", minor], console, cancellation).ConfigureAwait(false);
+                }
             }
         }
         else if (state.IsPeerUpToDate && record.IsHere)
@@ -142,9 +153,29 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
     {
         string who = CommonOptions.Who(result, _who, console);
         SoleCopy record = await SoleCopy.ReadAsync(api, resource, cancellation).ConfigureAwait(false);
+        if (!record.IsCurrent)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"Without quorum it is not known which node has the newest data of {resource}. See 'clusterctl status'.");
+        }
+
         if (record.Elsewhere is not { } marked)
         {
-            return $"No other node has newer data of {resource}. Nothing was changed.";
+            return $"No other node is recorded as having newer data of {resource}. Nothing was changed.";
+        }
+
+        if (record.ServiceOn(marked) is { } service)
+        {
+            throw new CliException(
+                ExitCode.Refused, $"{marked.Name} holds service {service}, and may be writing to {resource}. Stop that first.");
+        }
+
+        if (await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false) is
+            { IsUpToDate: true, IsPeerUpToDate: true })
+        {
+            throw new CliException(
+                ExitCode.Refused, $"Both disks are UpToDate. Run 'clusterctl drbd check {resource}' on {marked.Name} instead.");
         }
 
         string warning = $"All that {marked.Name} has written to {resource} without this node will be lost.";

@@ -11,12 +11,17 @@ namespace Cluster.Api.Cli.Drbd;
 /// <param name="IsConnected">Whether it reaches its peer.</param>
 /// <param name="Disks">The state of each volume's local disk.</param>
 /// <param name="PeerDisks">The same for the peer, as far as this node knows.</param>
-internal sealed record DrbdState(bool IsPrimary, bool IsFrozen, bool IsConnected, string[] Disks, string[] PeerDisks)
+/// <param name="Minors">The number of each volume's device.</param>
+internal sealed record DrbdState(
+    bool IsPrimary, bool IsFrozen, bool IsConnected, string[] Disks, string[] PeerDisks, string[] Minors)
 {
     private const string UpToDate = "UpToDate";
 
     /// <summary>A secondary also stays so when it loses its peer, so its data may still be stale.</summary>
     public bool IsUpToDate => Disks.Length > 0 && Disks.All(disk => disk == UpToDate);
+
+    /// <summary>The data is whole, but DRBD may not know whether the peer has newer data, as after a boot.</summary>
+    public bool IsWhole => Disks.Length > 0 && Disks.All(disk => disk is UpToDate or "Consistent");
 
     public bool IsPeerUpToDate => IsConnected && PeerDisks.Length > 0 && PeerDisks.All(disk => disk == UpToDate);
 
@@ -37,7 +42,8 @@ internal sealed record DrbdState(bool IsPrimary, bool IsFrozen, bool IsConnected
             Values("resource", "suspended") is ["fencing"],
             Values("connection", "connection") is ["Connected"],
             Values("device", "disk"),
-            Values("peer-device", "peer-disk"));
+            Values("peer-device", "peer-disk"),
+            Values("device", "minor"));
     }
 
     /// <exception cref="CliException">DRBD does not answer.</exception>

@@ -1,5 +1,6 @@
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Membership;
 
 namespace Cluster.Api.Cli.Drbd;
@@ -25,6 +26,9 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
 
     /// <summary>Another node that has a mark; null if there is none.</summary>
     public NodeDocument? Elsewhere => status.Nodes.FirstOrDefault(node => node != Own && node.Labels.ContainsKey(Label));
+
+    /// <summary>Without quorum, this node may not have heard of a mark or of its removal.</summary>
+    public bool IsCurrent => status.Quorum.Quorate;
 
     private NodeDocument Own => status.Nodes.FirstOrDefault(node => node.Name == status.AnsweredBy)
         ?? throw new CliException(ExitCode.Refused, $"{status.AnsweredBy} is no node of the cluster.");
@@ -66,6 +70,10 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
     /// <summary>Removes another node's mark, on an operator's word.</summary>
     public Task DiscardAsync(NodeDocument marked, string who, CancellationToken cancellation) =>
         WriteAsync(marked, "", cancellation, who);
+
+    /// <summary>The service that a node holds on this disk, and may so be writing to; null if there is none.</summary>
+    public string? ServiceOn(NodeDocument node) => status.Services?
+        .FirstOrDefault(each => each.Node == node.Name && DrbdResources.IsIn(each.Definition.Spec, resource))?.Name;
 
     /// <exception cref="CliException">Another node has a mark.</exception>
     public void RequireNoneElsewhere()

@@ -10,9 +10,12 @@ public static class DrbdResources
     /// <summary>The parameter that names the DRBD resource.</summary>
     public const string Parameter = "resource";
 
+    /// <summary>Whether a service promotes the DRBD resource of this name.</summary>
+    public static bool IsIn(ServiceSpec spec, string name) => spec.Resources?.Any(each => NameOf(each) == name) == true;
+
     /// <summary>The condition that a resource brings with it; null if it is no DRBD resource.</summary>
     internal static ConditionSpec? ConditionOf(ResourceSpec resource) =>
-        resource.Agent == Agent && resource.Parameters?.GetValueOrDefault(Parameter) is { } name
+        NameOf(resource) is { } name
             ? new ConditionSpec
             {
                 Name = $"{resource.Name}-has-current-data",
@@ -23,4 +26,7 @@ public static class DrbdResources
                 Rise = 1,
             }
             : null;
+
+    private static string? NameOf(ResourceSpec resource) =>
+        resource.Agent == Agent ? resource.Parameters?.GetValueOrDefault(Parameter) : null;
 }

@@ -1,3 +1,5 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Membership;
 
@@ -14,8 +16,10 @@ public sealed class DrbdCommandTests : IDisposable
 
     public DrbdCommandTests()
     {
-        ExecutableFile.Write(_tools["drbdsetup"], $"#!/bin/sh\ncat '{_tools["events"]}'\n");
-        ExecutableFile.Write(_tools["drbdadm"], $"#!/bin/sh\necho \"$@\" >> '{_tools["orders"]}'\n");
+        ExecutableFile.Write(_tools["drbdsetup"], $"""
+            #!/bin/sh
+            if [ "$1" = events2 ]; then cat '{_tools["events"]}'; else echo "$@" >> '{_tools["orders"]}'; fi
+            """);
     }
 
     private string[] Marked => [.. _cluster.Nodes.Where(node => node.Labels.ContainsKey(Mark)).Select(node => node.Name)];
@@ -82,6 +86,52 @@ public sealed class DrbdCommandTests : IDisposable
         Assert.Equal(["n1"], Marked);
     }
 
+    [Theory]
+    [InlineData("DUnknown", 1)]
+    [InlineData("UpToDate", 0)]
+    public async Task A_primary_that_was_forced_past_another_nodes_mark_is_no_candidate(string peerDisk, int code)
+    {
+        Show("Primary", "UpToDate", peerDisk);
+        MarkSecondNode();
+
+        Assert.Equal(code, await RunAsync("check"));
+        Assert.Equal(["n2"], Marked);
+    }
+
+    [Fact]
+    public async Task The_marked_node_needs_no_peer_after_a_boot()
+    {
+        Show("Primary", "UpToDate", "DUnknown", suspended: "fencing");
+        await RunAsync("fence-peer");
+
+        Show("Secondary", "Consistent", "DUnknown");
+
+        Assert.Equal(0, await RunAsync("check"));
+    }
+
+    [Theory]
+    [InlineData("no quorum", "Without quorum")]
+    [InlineData("in use", "n2 holds service web")]
+    [InlineData("in sync", "Both disks are UpToDate")]
+    public async Task No_data_is_given_up_unless_it_may_be_lost(string situation, string reason)
+    {
+        Show("Secondary", "UpToDate", situation == "in sync" ? "UpToDate" : "DUnknown");
+        if (situation == "in use")
+        {
+            Dictionary<string, string> parameters = new() { [DrbdResources.Parameter] = "r0" };
+            _cluster.RunWebService(new() { Agent = DrbdResources.Agent, Parameters = parameters });
+            _cluster.ReportWebService("n1", ServicePhase.Stopped);
+            _cluster.ReportWebService("n2", ServicePhase.Running);
+        }
+
+        _cluster.Quorate = situation != "no quorum";
+        MarkSecondNode();
+
+        Assert.Equal(1, await RunAsync("discard", "--yes", "--who", "ada"));
+        Assert.Contains(reason, _error, StringComparison.Ordinal);
+        Assert.Equal(["n2"], Marked);
+    }
+
     [Fact]
     public async Task Of_two_claims_at_once_the_later_is_withdrawn()
     {
@@ -125,7 +175,7 @@ public sealed class DrbdCommandTests : IDisposable
         await RunAsync("check");
 
         Assert.Equal([isStale ? "n2" : "n1"], Marked);
-        Assert.Equal(!isStale, File.Exists(_tools["orders"]) && File.ReadAllText(_tools["orders"]) == "resume-io r0\n");
+        Assert.Equal(!isStale, File.Exists(_tools["orders"]) && File.ReadAllText(_tools["orders"]) == "resume-io 0\n");
     }
 
     [Theory]

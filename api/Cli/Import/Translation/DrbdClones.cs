@@ -28,7 +28,7 @@ internal static class DrbdClones
                 cib.PlaceOf(clone),
                 CibDocument.Label(clone),
                 "The cluster only promotes and demotes DRBD, which must run on both nodes, and needs another fence-peer handler.",
-                $"Follow the manual's page on DRBD for {resource}, and switch over only while both disks are UpToDate.");
+                $"Set the handler of {resource} as in 'An existing resource' on the manual's page on DRBD. Keep its disks.");
             uses.ForEach(use => RoleOf(use)?.Remove());
             clone.Name = "primitive";
             clone.SetAttributeValue("class", "ocf");

@@ -34,12 +34,12 @@ internal sealed partial class FakeCluster
     }
 
     /// <summary>The service <c>web</c>, a floating address, runs on n1. n2 could take it over.</summary>
-    public void RunWebService()
+    public void RunWebService(ResourceSpec? resource = null)
     {
         Supervise("n1", "n2");
         Dictionary<string, string> parameters = new() { ["ip"] = "192.0.2.10" };
-        var address = new ResourceSpec { Agent = "IPaddr2", Parameters = parameters };
-        ServiceSpec spec = ServiceRules.Normalized(new ServiceSpec { Resources = [ServiceRules.WithTimeouts(address, null)] });
+        resource ??= new ResourceSpec { Agent = "IPaddr2", Parameters = parameters };
+        ServiceSpec spec = ServiceRules.Normalized(new ServiceSpec { Resources = [ServiceRules.WithTimeouts(resource, null)] });
         Arrange(ServiceCommands.Define(ReadServices(), "web", spec, "ada", isForced: false)!);
         ReportWebService("n2", ServicePhase.Stopped);
         ReportWebService("n1", ServicePhase.Running);
