@@ -143,7 +143,8 @@ internal static class OpenApiDescription
 
             response.Headers = DryRun.IsWrite(method) ? Headers(
                     (DryRun.Header, "true after a dry run: nothing was changed."),
-                    (ApiClient.WarningHeader, "Percent-encoded: the services that the write stops, and the failovers that it ends."))
+                    (ApiClient.WarningHeader,
+                        "Percent-encoded: the services that the write stops, and the failovers that it ends."))
                 : IsRead(method, path) ? Headers(
                     (ReadConsistency.AppliedHeader, "The log index up to which the response is complete."),
                     (ReadConsistency.ContactHeader, "Milliseconds since the node last knew that its leader had a majority; absent if it never has since it started."),

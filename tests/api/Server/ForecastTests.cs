@@ -188,7 +188,8 @@ public sealed class ForecastTests
     public async Task A_pair_without_two_node_mode_needs_attention_for_its_services(bool hasService, string? subject)
     {
         FakeCluster cluster = hasService ? WithService(2) : Ready(2);
-        Do(cluster, new() { SettingsChange = new() { BasedOn = 2, Settings = ClusterSettings.Default.ToSettings(), Who = "ada" } });
+        SettingsChange reset = new() { BasedOn = 2, Settings = ClusterSettings.Default.ToSettings(), Who = "ada" };
+        Do(cluster, new() { SettingsChange = reset });
         cluster.ShowObstacles();
 
         ClusterDocument status = await cluster.ReadAsync(CancellationToken.None);

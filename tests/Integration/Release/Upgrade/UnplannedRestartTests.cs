@@ -33,7 +33,8 @@ public sealed class UnplannedRestartTests
 
         await node.Daemon!.SignalAsync(signal);
 
-        await Eventually.Holds(() => node.Tails.Contains("Can't restart", StringComparison.Ordinal), "a refusal", () => node.Tails);
+        await Eventually.Holds(
+            () => node.Tails.Contains("Can't restart", StringComparison.Ordinal), "a refusal", () => node.Tails);
         Assert.Equal(incarnation, (await node.GetAsync("/v1/nodes/n1")).Text("incarnation"));
     }
 
