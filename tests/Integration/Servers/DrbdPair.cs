@@ -65,10 +65,12 @@ internal sealed class DrbdPair(ServerRoom room, ServiceWitness witness)
     public async Task<Server> SettleAsync()
     {
         await _cluster.OnAllAsync($"await {InSync}");
+
+        // After a cold start, the list has the reports from before it until the nodes have joined.
+        await _cluster.HealthyAsync();
         ServiceList list = await _cluster.N1.ServicesAsync("both nodes to have the current data", list =>
             list.Hosts.All(host => host.Unavailable is null) && list.Services is [{ State: ServiceState.Running } service]
             && service.Reports.Count(report => report is { Current: true, Condition.Unmet: null }) == 2);
-        await _cluster.HealthyAsync();
         Server primary = room.Servers.Single(server => server.Name == list.Services[0].Node);
         await witness.WritesAsync(primary);
         Assert.Empty(await witness.LostRowsAsync());
