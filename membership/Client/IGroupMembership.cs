@@ -65,7 +65,7 @@ public interface IGroupMembership : IAsyncDisposable
 
     /// <summary>
     /// Publishes a <see cref="LockSummary"/>. Until that is accepted, the member may hold only what both this summary and the
-    /// last one name. A member that has one is set aside if its node stays silent in maintenance.
+    /// last one name. A member that has one is set aside if its node falls silent.
     /// </summary>
     /// <param name="serial">Grows with each new summary.</param>
     /// <param name="summary">Its text; empty withdraws the last one.</param>

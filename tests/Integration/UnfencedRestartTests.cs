@@ -12,6 +12,7 @@ namespace Cluster.Integration.Tests;
 public sealed class UnfencedRestartTests : IAsyncDisposable
 {
     private readonly List<Service> _lockds = [];
+    private string[] _options = [];
     private readonly List<LockdClient> _clients = [];
 
     public async ValueTask DisposeAsync()
@@ -76,19 +77,27 @@ public sealed class UnfencedRestartTests : IAsyncDisposable
 
     [Tier(Tier.Shipped)]
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_lockd_that_is_killed_or_silent_in_maintenance_blocks_only_its_locks_and_keeps_them(bool isSilent)
+    [InlineData("killed")]
+    [InlineData("maintenance")]
+    [InlineData("set-aside")]
+    public async Task A_lockd_that_is_killed_or_set_aside_blocks_only_its_locks_and_keeps_them(string how)
     {
+        bool isSilent = how != "killed";
+        _options = how == "set-aside" ? ["--per-space", "jobs:silent-node=set-aside"] : [];
         await using RunningCluster cluster = await RunningCluster.StartAsync(
-            each => each with { WithFenceDevices = false, Tolerance = TimeSpan.FromSeconds(5) });
+            each => each with { WithFenceDevices = false, Tolerance = TimeSpan.FromSeconds(how == "set-aside" ? 120 : 5) });
         (NodeDefinition n1, NodeDefinition n3) = (cluster.Nodes[0], cluster.Nodes[2]);
-        await cluster.UntilAsync("feature level 13", cluster.Nodes, seen => seen.FeatureLevel >= 13);
+        await cluster.UntilAsync("feature level 14", cluster.Nodes, seen => seen.FeatureLevel >= 14);
         Service[] lockds = await Task.WhenAll(StartAsync(n1), StartAsync(n3));
         (LockdClient first, LockdClient absent) = (await ConnectAsync(n1), await ConnectAsync(n3));
-        if (isSilent)
+        if (how == "maintenance")
         {
             await RunningCluster.CtlAsync(n3, "maintenance", n3.Name);
+        }
+        else if (how == "set-aside")
+        {
+            await cluster.UntilAsync("two members", [n1], seen => seen.Groups is [{ State: GroupState.Ready, Members.Count: 2 }]);
+            await Task.Delay(TimeSpan.FromSeconds(2)); // No route shows the first summary.
         }
 
         string[] own = Names("own", 8);
@@ -159,7 +168,7 @@ public sealed class UnfencedRestartTests : IAsyncDisposable
     private async Task<Service> StartAsync(NodeDefinition node)
     {
         // Not on the machine, so that a stopped lockd keeps its connections open through a power-off.
-        Service lockd = new("env", node.Folder, node.Lockd("--replay-window", "120"));
+        Service lockd = new("env", node.Folder, node.Lockd(["--replay-window", "120", .. _options]));
         _lockds.Add(lockd);
         await lockd.ReadyAsync();
         return lockd;

@@ -32,6 +32,9 @@ internal sealed class OwnSummary(IRecordMemory? file)
     /// <summary>What the file holds.</summary>
     public string Text => LockSummary.Encode(_used);
 
+    /// <summary>Whether a request is kept for a summary that has not been made yet.</summary>
+    public bool IsAwaited => _kept.Count > 0 && _pending is null;
+
     /// <summary>Whether a bitmap has both bits of a root. Null has all.</summary>
     public static bool Names(byte[]? bitmap, ResourceName root) =>
         bitmap is null || (Has(bitmap, BitOf(root)) && Has(bitmap, SecondBitOf(root)));
@@ -62,8 +65,7 @@ internal sealed class OwnSummary(IRecordMemory? file)
     public (ulong Serial, string Text)? Next(bool isWanted, MonotonicTime now)
     {
         bool isDue = now >= _dueAt;
-        bool isAwaited = _pending is null && _kept.Count > 0;
-        if ((!isWanted && _allowed is null) || !(isDue || isAwaited))
+        if ((!isWanted && _allowed is null) || !(isDue || IsAwaited))
         {
             return null;
         }

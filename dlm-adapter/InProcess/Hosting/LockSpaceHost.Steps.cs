@@ -71,6 +71,11 @@ internal sealed partial class LockSpaceHost
                 }
             }
 
+            if (Core.Summary is { IsAwaited: true })
+            {
+                _publisher!.PublishIfDue(now);
+            }
+
             if (Core.HasBacklog && !_isSliceQueued)
             {
                 _isSliceQueued = true;
@@ -244,7 +249,7 @@ internal sealed partial class LockSpaceHost
                 {
                     host._tickedAt = now;
                     host.Observer?.OnTick(now);
-                    host._publisher?.Tick(host._duties.IsMaintained && host.MayBeSetAside, now);
+                    host._publisher?.PublishIfDue(now);
                     if (host.Core.NextTick <= now)
                     {
                         host.Core.Tick(now);
@@ -268,9 +273,9 @@ internal sealed partial class LockSpaceHost
         }
     }
 
-    // The observer and the summary are polled, and a request may be waiting for one of them.
+    // The observer is polled, and a request may be waiting for it.
     private MonotonicTime TickDueAt(MonotonicTime now) =>
-        Observer is not null || _duties.IsMaintained || Users.Counters.Waiting > 0
+        Observer is not null || Users.Counters.Waiting > 0
             ? now
             : TickPace.DueAt(now, _leaseGiven, Core.NextTick);
 

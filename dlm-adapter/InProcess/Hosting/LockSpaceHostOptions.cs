@@ -51,6 +51,9 @@ internal sealed record LockSpaceHostOptions
     /// <summary>With one, the member keeps a lock summary, and publishes it during maintenance. The host disposes it.</summary>
     public ISummaryStore? Summaries { get; init; }
 
+    /// <summary>It publishes its summary outside maintenance too, so it is set aside as soon as its node is suspect.</summary>
+    public bool PublishesAlways { get; init; }
+
     /// <summary>Called with the reason when the member is set aside: hand its locks to a successor, and dispose it.</summary>
     public Action<string>? OnSetAside { get; init; }
 

@@ -3,30 +3,47 @@ using Cluster.Threading;
 
 namespace Cluster.Locks.Hosting;
 
-/// <summary>Carries a member's lock summaries to its daemon, one at a time.</summary>
-internal sealed class SummaryPublisher(LockSpaceHost host)
+/// <summary>Carries a member's lock summaries to its daemon, one at a time. Requests that come meanwhile share the next.</summary>
+/// <param name="host">The member.</param>
+/// <param name="isWanted">Whether the group is to have a summary now.</param>
+internal sealed class SummaryPublisher(LockSpaceHost host, Func<bool> isWanted)
 {
-    private Task<bool>? _answer;
+    private bool _isPublishing;
 
-    /// <summary>Called within a step.</summary>
-    public void Tick(bool isWanted, MonotonicTime now)
+    /// <summary>Called within a step: at each tick, and when a request waits for a summary.</summary>
+    public void PublishIfDue(MonotonicTime now)
     {
-        if (_answer is { IsCompleted: false })
+        if (!_isPublishing && host.Core.NextSummary(isWanted(), now) is { } next)
         {
-            return;
+            _isPublishing = true;
+            _ = PublishAsync(next.Serial, next.Text);
         }
-
-        if (_answer is { IsCompletedSuccessfully: true } && _answer.Result)
-        {
-            host.Core.ConfirmSummary(now);
-        }
-
-        _answer = host.Core.NextSummary(isWanted, now) is { } next ? PublishAsync(next.Serial, next.Text) : null;
     }
 
-    private async Task<bool> PublishAsync(ulong serial, string text)
+    private async Task PublishAsync(ulong serial, string text)
     {
-        await Lanes.Library.Yield();
-        return await host.GroupMembership.TrySummarizeAsync(serial, text, host.Loss.Token).On(Lanes.Library);
+        bool isAccepted = false;
+        try
+        {
+            await Lanes.Library.Yield();
+            isAccepted = await host.GroupMembership.TrySummarizeAsync(serial, text, host.Loss.Token).On(Lanes.Library);
+        }
+        finally
+        {
+            lock (host.Gate)
+            {
+                _isPublishing = false;
+                if (isAccepted)
+                {
+                    host.Step(this, static (publisher, now) => publisher.Confirm(now));
+                }
+            }
+        }
+    }
+
+    private void Confirm(MonotonicTime now)
+    {
+        host.Core.ConfirmSummary(now);
+        PublishIfDue(now);
     }
 }

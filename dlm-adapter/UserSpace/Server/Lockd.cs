@@ -288,6 +288,7 @@ public sealed class Lockd : IAsyncDisposable
             Testimonies = new TestimonyFile(settings.ClientSocket, space, _logger),
             Summaries =
                 rules.RequiredEvidence > Evidence.LeaseExpired ? new SummaryFile(settings.ClientSocket, space, _logger) : null,
+            PublishesAlways = rules.SetsAside,
             OnSetAside = reason =>
             {
                 IsSetAside = true;

@@ -24,7 +24,7 @@ internal static class GroupWaits
         string? lastNode = null;
         foreach (DepartedMember departed in group.Departed)
         {
-            if (departed.Cause == SummaryRules.Silent && IsExpelled(departed, state)
+            if (SummaryRules.IsSetAside(departed) && IsExpelled(departed, state)
                 && state.FindNode(departed.Member.Node) is { IsSuspect: true })
             {
                 reasons.Add(new(GroupWaitKinds.Suspect, departed.Member.NodeName));

@@ -4,8 +4,8 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// The leader's duty to set aside the members of a node in maintenance, once it has been silent for so long that it would
-/// otherwise be declared down. Maintenance then prolongs only the wait for that node's own locks (L6).
+/// The leader's duty to set aside the members of a suspect node that have published lock summaries, so that only their own
+/// locks wait for it (L6). Planned work comes with short silences, so a restart has its grace and maintenance the tolerance.
 /// </summary>
 internal sealed class SetAsideWatch(ClusterState state, SettingsInForce settings, DutyLog log, LeaseGrantor grantor) : IDuty
 {
@@ -31,7 +31,7 @@ internal sealed class SetAsideWatch(ClusterState state, SettingsInForce settings
         bool isAnySilent = false;
         foreach (NodeRecord node in state.Nodes)
         {
-            if (node.IsSilentInMaintenance && HoldsUpGroup(node))
+            if (node.IsSuspect && HoldsUpGroup(node))
             {
                 isAnySilent = true;
                 Watch(node, now);
@@ -44,13 +44,16 @@ internal sealed class SetAsideWatch(ClusterState state, SettingsInForce settings
         }
     }
 
-    private bool HoldsUpGroup(NodeRecord node) => state.Groups.Any(group => SummaryRules.CanSetAside(node, group));
+    private bool HoldsUpGroup(NodeRecord node) =>
+        state.Groups.Any(group => SummaryRules.CanSetAside(node, group, state.FeatureLevel));
 
     private void Watch(NodeRecord node, MonotonicTime now)
     {
         _ = _since.TryAdd(node.SuspectIndex, now);
         TimeSpan waited = now - _since[node.SuspectIndex];
-        if (waited > settings.Timing.Tolerance && (!node.IsRestarting || waited > node.RestartGrace) && _proposal.IsDue(now))
+        if ((!node.IsMaintained || waited > settings.Timing.Tolerance)
+            && (!node.IsRestarting || waited > node.RestartGrace)
+            && _proposal.IsDue(now))
         {
             GroupSetAside aside = new() { Node = node.Id.Value, SuspectIndex = node.SuspectIndex };
             _proposal.Propose(new Command { RequiredLevel = FeatureLevels.Summaries, GroupSetAside = aside }, now);

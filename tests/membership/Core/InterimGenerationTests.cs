@@ -220,6 +220,21 @@ public sealed class InterimGenerationTests
 
     [Theory]
     [InlineData("sAAE=", GroupPhase.Starting)]
+    [InlineData("", GroupPhase.Ready)]
+    public void A_suspect_node_that_serves_is_set_aside_only_if_it_has_a_summary(string summary, GroupPhase phase)
+    {
+        Assert.True(Summarize(new() { Member = Form()[2], Serial = 1, Summary = summary }));
+        _driver.Apply(new Command { NodeSuspect = new() { Node = 3, Incarnation = _driver.Life(3) } });
+
+        _driver.Apply(new Command { GroupSetAside = new() { Node = 3, SuspectIndex = _driver.Node(3).SuspectIndex } });
+
+        Assert.Equal(phase, Group.Phase);
+        Assert.DoesNotContain(Group.Departed, gone => gone.Clean);
+        Assert.Contains(new GroupWait(GroupWaitKinds.Suspect, "n3"), GroupWaits.Of(Group, _driver.State));
+    }
+
+    [Theory]
+    [InlineData("sAAE=", GroupPhase.Starting)]
     [InlineData("", GroupPhase.Stopped)]
     public void A_hung_member_that_is_expelled_is_absent_at_once_if_it_has_a_summary(string summary, GroupPhase phase)
     {

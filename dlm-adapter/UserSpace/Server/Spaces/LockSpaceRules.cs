@@ -12,7 +12,8 @@ internal sealed record LockSpaceRules(
     int Weight,
     TimeSpan NoticeTimeout,
     HolderPolicy Holders,
-    bool MovesTrees = true)
+    bool MovesTrees = true,
+    bool SetsAside = false)
 {
     /// <summary>Applies the overrides that match, in their order.</summary>
     public static LockSpaceRules Of(LockdSettings settings, string space) => settings.Overrides
@@ -33,5 +34,6 @@ internal sealed record LockSpaceRules(
                 each.Weight ?? rules.Weight,
                 each.NoticeTimeout ?? rules.NoticeTimeout,
                 new HolderPolicy(each.LateHolder ?? rules.Holders.Action, each.HolderTimeout ?? rules.Holders.Timeout),
-                each.MovesTrees ?? rules.MovesTrees));
+                each.MovesTrees ?? rules.MovesTrees,
+                each.SetsAside ?? rules.SetsAside));
 }

@@ -12,8 +12,8 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>The command line's options for which lock spaces are served, and for how they differ.</summary>
 internal sealed class SpaceOptions
 {
-    private const string Keys =
-        "allow, evidence, value-block-size, deadlock-interval, weight, moves, notice-timeout, late-holder or holder-timeout";
+    private const string Keys = "allow, evidence, value-block-size, deadlock-interval, weight, moves, silent-node, "
+        + "notice-timeout, late-holder or holder-timeout";
 
     private static readonly LockdSettings Defaults = new() { ClientSocket = "", Listen = new(0, 0) };
 
@@ -136,6 +136,12 @@ internal sealed class SpaceOptions
         ["moves", string value] => before with
         {
             MovesTrees = value is "on" or "off" ? value == "on" : throw new FormatException("moves is on or off"),
+        },
+        ["silent-node", string value] => before with
+        {
+            SetsAside = value is "wait" or "set-aside"
+                ? value == "set-aside"
+                : throw new FormatException("silent-node is wait or set-aside"),
         },
         ["notice-timeout", string value] => before with { NoticeTimeout = ClientOptions.NoticeTimeout().Read(value) },
         ["holder-timeout", string value] => before with { HolderTimeout = ClientOptions.HolderTimeout().Read(value) },

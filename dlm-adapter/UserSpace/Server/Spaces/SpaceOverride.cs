@@ -22,6 +22,9 @@ public sealed record SpaceOverride(string Pattern)
     /// <summary>See <see cref="LockdSettings.MovesTrees"/>.</summary>
     public bool? MovesTrees { get; init; }
 
+    /// <summary>Whether the others go on without this node as soon as it is suspect. A new name then costs a commit.</summary>
+    public bool? SetsAside { get; init; }
+
     /// <summary>See <see cref="LockdSettings.NoticeTimeout"/>.</summary>
     public TimeSpan? NoticeTimeout { get; init; }
 

@@ -4,17 +4,20 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// Records lock summaries, and sets aside the members of a silent node in maintenance. A member takes no lock that an accepted
+/// Records lock summaries, and sets aside the members of a silent node that have one. A member takes no lock that an accepted
 /// summary lacks, and none of its own is accepted after its departure. So the recorded one stays true (S3).
 /// </summary>
 internal sealed class SummaryRules(StateContext context, NodeTable nodes, GroupTable groups, GroupGenerations generations)
 {
-    /// <summary>The <see cref="DepartedMember.Cause"/> of a member that is set aside.</summary>
-    public const string Silent = "its node was silent in maintenance";
+    private const string Silent = "its node was silent";
+    private const string InMaintenance = " in maintenance";
 
-    /// <summary>Whether the node is silent in maintenance, and other members of the group could go on without it.</summary>
-    public static bool CanSetAside(NodeRecord node, GroupRecord group) =>
-        node is { IsSilentInMaintenance: true }
+    public static bool IsSetAside(DepartedMember gone) => gone.Cause is Silent or Silent + InMaintenance;
+
+    /// <summary>Whether the node is silent, and other members of the group could go on without it.</summary>
+    public static bool CanSetAside(NodeRecord node, GroupRecord group, uint level) =>
+        node.IsSuspect
+        && (node.IsMaintained || level >= FeatureLevels.Rules)
         && group.MemberMap.HasAnyOn(node.Id)
         && group.Members.Any(each => each.Member.Node != node.Id)
         && group.Members.All(each => each.Member.Node != node.Id || each.Summary.Length > 0)
@@ -57,16 +60,17 @@ internal sealed class SummaryRules(StateContext context, NodeTable nodes, GroupT
             return context.Refused(OutcomeCode.Stale, $"that silence of node {aside.Node} has ended");
         }
 
-        foreach (GroupRecord group in groups.All.Where(each => CanSetAside(node, each)))
+        string when = node.IsMaintained ? InMaintenance : "";
+        foreach (GroupRecord group in groups.All.Where(each => CanSetAside(node, each, context.FeatureLevel)))
         {
             List<MemberId> silent = [.. group.Members.Where(each => each.Member.Node == node.Id).Select(each => each.Member.Id)];
             foreach (MemberId id in silent)
             {
                 GroupGenerations.Depart(group, group.MemberMap[id], clean: false);
-                group.DepartedMap[id] = group.DepartedMap[id] with { Cause = Silent };
+                group.DepartedMap[id] = group.DepartedMap[id] with { Cause = Silent + when };
             }
 
-            generations.EmitStop(group, silent, $"{node.Name} is silent in maintenance, and is set aside", setsAside: true);
+            generations.EmitStop(group, silent, $"{node.Name} is silent{when}, and is set aside", setsAside: true);
             generations.TryStart(group);
         }
 

@@ -6,10 +6,13 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Sessions;
 
-/// <summary>Publishes a server's lock summaries: as lockd does in maintenance, and as its daemon does after its end.</summary>
+/// <summary>Publishes a server's lock summaries: in advance as lockd does, and as its daemon does after its end.</summary>
 internal sealed class ServerSummaries(World world, LockMember member)
 {
     private Daemon? _asked;
+
+    // As with silent-node=set-aside.
+    private bool SetsAside => world.Plan.Seed % 8 == 5;
 
     private Daemon? Ready =>
         member.Process.Machine.Daemon is { Paused: false, Core.State.FeatureLevel: >= FeatureLevels.Summaries } own ? own : null;
@@ -23,7 +26,7 @@ internal sealed class ServerSummaries(World world, LockMember member)
 
         Machine machine = member.Process.Machine;
         bool isMaintained = daemon.Core.State.FindNode(machine.Id) is { IsMaintained: true };
-        if (member.Core.NextSummary(isMaintained, machine.Clock.Now) is { } next)
+        if (member.Core.NextSummary(isMaintained || SetsAside, machine.Clock.Now) is { } next)
         {
             _asked = daemon;
             daemon.Submit(
