@@ -24,6 +24,7 @@ public sealed partial class LockSpaceCore
     private readonly AnswerReceiver _answers;
     private readonly ResourceMaster _master;
     private readonly IdleResources _idle;
+    private readonly Canvass _canvass;
     private readonly OperationSender _sender;
     private readonly Requester _requester;
     private readonly TreeMover _mover;
@@ -67,7 +68,8 @@ public sealed partial class LockSpaceCore
         var usage = new TreeUsage(_view, _table, _directory);
         _master = new ResourceMaster(_view, _table, _channel, _directory, _answers, early, usage);
         _idle = new IdleResources(_view, _table, _directory, _routes);
-        _sender = new OperationSender(_view, locks, _routes, waits, _channel, _directory, _master, early, _answers);
+        _canvass = new Canvass(_view, _table, locks, _channel);
+        _sender = new OperationSender(_view, locks, _routes, waits, _channel, _directory, _master, early, _canvass, _answers);
         _requester = new Requester(_view, locks, _routes, waits, _answers, _sender, _table.MaxDepth);
         _view.Abilities.Require(Abilities.Ranges, _requester.UsesRanges);
 
@@ -89,8 +91,8 @@ public sealed partial class LockSpaceCore
         _heartbeats = new Heartbeats(_view, _channel);
         _heldLocks = new HeldLockCheck(_view, locks, _table, _channel, _answers);
         _router = new LockMessageRouter(
-            _view, _channel, _directory, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations,
-            _heartbeats, _heldLocks);
+            _view, _channel, _directory, _answers, _master, _sender, _canvass, paused, _mover, _search, _recovery,
+            _declarations, _heartbeats, _heldLocks);
         _watch = new PeerWatch(_view, _channel, _recovery, _heartbeats);
         _responder = new InquiryResponder(_view, _table, locks);
         _router.Inquirer = _inquirer = new Inquirer(_view, _channel, _responder);
@@ -203,6 +205,7 @@ public sealed partial class LockSpaceCore
         _master.BeginGeneration();
         _mover.BeginGeneration();
         _answers.BeginGeneration();
+        _canvass.BeginGeneration();
         _search.BeginGeneration();
         _watch.BeginGeneration();
         _router.DispatchEarly();

@@ -11,13 +11,23 @@ internal sealed class WorkSlice(LockSpaceView view)
     /// <summary>A walk was interrupted, and no tick has come since.</summary>
     public bool HasBacklog { get; set; }
 
-    /// <summary>Visits a table from the last place to the first. If it changes meanwhile, an entry may come twice.</summary>
-    public static IEnumerable<int> Walk(Func<int> count, Action<int> visit)
+    /// <summary>
+    /// Visits a table from the last place to the first. If it changes meanwhile, an entry may come twice. It counts its entries
+    /// itself, and yields only when the slice is spent, because a step through nested walks costs more than most visits.
+    /// </summary>
+    public IEnumerable<int> Walk(Func<int> count, Action<int> visit)
     {
         for (int place = count() - 1; place >= 0; place = Math.Min(place, count()) - 1)
         {
             visit(place);
-            yield return place;
+            if (Visited < view.Options.SliceSize)
+            {
+                Visited++;
+            }
+            else
+            {
+                yield return place;
+            }
         }
     }
 
@@ -52,7 +62,7 @@ internal sealed class WorkSlice(LockSpaceView view)
         return true;
     }
 
-    /// <summary>Continues a walk that yields after each entry, and sets it to null at its end.</summary>
+    /// <summary>Continues a walk that yields after each entry or counts it, and sets it to null at its end.</summary>
     public bool TryFinish(ref IEnumerator<int>? walk)
     {
         while (walk is not null && TryVisit())

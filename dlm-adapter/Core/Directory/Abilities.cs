@@ -37,6 +37,9 @@ public enum Abilities : long
     /// </summary>
     ExactRoutes = 1 << 12,
 
+    /// <summary>It answers whether it uses a name, so that new names need not wait for the end of a recovery.</summary>
+    Canvass = 1 << 13,
+
     /// <summary>A member of this release.</summary>
-    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay | UseQuestions | Continuity | ExactRoutes,
+    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay | UseQuestions | Continuity | ExactRoutes | Canvass,
 }

@@ -65,7 +65,7 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     }
 
     /// <summary>After phase 1: a walk that removes the entries which do not outlast this recovery.</summary>
-    public IEnumerable<int> Sweep() => WorkSlice.Walk(() => Count, place =>
+    public IEnumerable<int> Sweep() => view.Slice.Walk(() => Count, place =>
     {
         MasterDirectory.Entry entry = Share.At(place);
         bool isValid = IsValid(entry);
@@ -103,6 +103,20 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     /// <summary>The master of a resource of this share; if it has none, <paramref name="asker"/> becomes it.</summary>
     public MemberId FindOrAdd(ResourceName resource, MemberId asker) => Share.FindOrAdd(resource, asker);
 
+    /// <summary>
+    /// <see cref="FindOrAdd"/> for a lookup. During a recovery the name is unused, so an entry from before it is out of date.
+    /// </summary>
+    public MemberId Answer(ResourceName resource, MemberId asker)
+    {
+        if (!view.IsRecovered && (Share.PlaceOf(resource) is not (>= 0 and int place) || Share.At(place).ToldIn != view.Generation))
+        {
+            BeforeChange?.Invoke(resource);
+            Share.Exchange(new(resource, asker, view.Generation));
+        }
+
+        return Share.FindOrAdd(resource, asker);
+    }
+
     /// <summary>In a recovery: a member says that it masters a resource of this share.</summary>
     public void Enter(ResourceName resource, MemberId master)
     {
@@ -125,7 +139,7 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     }
 
     public void ServeLookup(MemberId from, ResourceName resource) =>
-        channel.Send(from, new LockMessageBody.MasterIs(resource, Share.FindOrAdd(resource, from), TokenFloor));
+        channel.Send(from, new LockMessageBody.MasterIs(resource, Answer(resource, from), TokenFloor));
 
     public void ServeForget(MemberId master, ResourceName resource, ulong tokens)
     {

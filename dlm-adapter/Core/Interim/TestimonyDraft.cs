@@ -12,8 +12,8 @@ internal sealed class TestimonyDraft(Testimony head, LockTable table, MasterDire
     /// <summary>It is true only after the end of <see cref="Walk"/>.</summary>
     public Testimony Result => head with { Mastered = _mastered, Referrals = _referrals, Locks = _locks };
 
-    public IEnumerable<int> Walk() =>
-        WorkSlice.Walk(() => table.RootCount, ListTree).Concat(WorkSlice.Walk(() => share.Count, ListEntry));
+    public IEnumerable<int> Walk(WorkSlice slice) =>
+        slice.Walk(() => table.RootCount, ListTree).Concat(slice.Walk(() => share.Count, ListEntry));
 
     /// <summary>Lists a tree and its directory entry now, because they may be gone when the walk gets there.</summary>
     public void Preserve(ResourceName root)

@@ -113,7 +113,7 @@ internal sealed class UnfencedLocks(LockSpaceView view, LockTable table, Resourc
             return [];
         }
 
-        return WorkSlice.Walk(() => table.RootCount, place => table.PurgeAt(place, owner => declared.Contains(owner)));
+        return view.Slice.Walk(() => table.RootCount, place => table.PurgeAt(place, owner => declared.Contains(owner)));
     }
 
     private IEnumerable<int> PutBack(Testimony[] given, Func<LockRecord, bool> counts)

@@ -124,7 +124,7 @@ internal sealed class Witness(
         }
 
         _draft = draft;
-        _walk = draft.Walk().GetEnumerator();
+        _walk = draft.Walk(view.Slice).GetEnumerator();
         directory.BeforeChange = draft.Preserve;
         if (Mutants.IsOn(view.InterimMutation, InterimMutation.DropBeforeTestifying))
         {

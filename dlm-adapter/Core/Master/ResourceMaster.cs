@@ -132,7 +132,7 @@ internal sealed class ResourceMaster(
         {
             _passDue = false;
             table.PassContended();
-            _endOfPass = WorkSlice.Walk(() => table.RootCount, table.EndPassAt).GetEnumerator();
+            _endOfPass = view.Slice.Walk(() => table.RootCount, table.EndPassAt).GetEnumerator();
             Tick();
             DrainTable();
         }

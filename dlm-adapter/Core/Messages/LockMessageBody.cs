@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -10,7 +11,11 @@ public abstract partial record LockMessageBody
     }
 
     /// <summary>To the directory: who masters this? If nobody, let it be me.</summary>
-    public sealed record Lookup(ResourceName Resource) : LockMessageBody;
+    public sealed record Lookup(ResourceName Resource) : LockMessageBody
+    {
+        /// <summary>All members have called the name unused in this recovery; see <see cref="Canvass"/>.</summary>
+        internal bool IsUnused { get; init; }
+    }
 
     /// <summary>
     /// The directory's answer. <paramref name="TokenFloor"/>: the new master's tokens in this generation count on from here.
@@ -168,8 +173,18 @@ public abstract partial record LockMessageBody
     /// <summary>Recovery, to the directory: I master these.</summary>
     public sealed record Mastered(IReadOnlyList<ResourceName> Resources) : LockMessageBody;
 
+    /// <summary>Recovery, to every member: do you use this name?</summary>
+    internal sealed record AskName(ResourceName Resource) : LockMessageBody;
+
+    /// <summary>The answer.</summary>
+    internal sealed record NameAnswered(ResourceName Resource, NameUse Use) : LockMessageBody;
+
     /// <summary>Recovery, to the new master: I hold these.</summary>
-    public sealed record Holding(IReadOnlyList<AdoptedLock> Locks) : LockMessageBody;
+    public sealed record Holding(IReadOnlyList<AdoptedLock> Locks) : LockMessageBody
+    {
+        internal ReadOnlySpan<AdoptedLock> AsSpan() =>
+            Locks is List<AdoptedLock> list ? CollectionsMarshal.AsSpan(list) : Locks.ToArray();
+    }
 
     /// <summary>
     /// Recovery: I have sent all of this phase. <paramref name="LastCompleted"/> is the newest generation that the sender has

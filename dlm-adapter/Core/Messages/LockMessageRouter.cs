@@ -14,6 +14,7 @@ internal sealed class LockMessageRouter(
     AnswerReceiver answers,
     ResourceMaster master,
     OperationSender sender,
+    Canvass canvass,
     PausedTrees paused,
     TreeMover mover,
     DeadlockSearch search,
@@ -106,11 +107,17 @@ internal sealed class LockMessageRouter(
             case LockMessageBody.Forget forget: // Of any generation, because the entry may have been kept.
                 directory.ServeForget(from, forget.Resource, current ? forget.TokenFloor : 0);
                 break;
+            case LockMessageBody.AskName asked when current:
+                canvass.Answer(from, asked.Resource);
+                break;
+            case LockMessageBody.NameAnswered answer when current:
+                sender.OnNameAnswered(from, answer);
+                break;
             case LockMessageBody.Mastered mastered when current:
                 recovery.OnMastered(from, mastered.Resources);
                 break;
             case LockMessageBody.Holding holding when current:
-                recovery.OnHolding(from, holding.Locks);
+                recovery.OnHolding(from, holding.AsSpan());
                 break;
             case LockMessageBody.TestimonyPart { IsOwnDeclaration: true } declared:
                 declarations.Receive(from, declared);

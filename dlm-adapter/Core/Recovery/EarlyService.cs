@@ -5,7 +5,8 @@ namespace Cluster.Locks.Mastering;
 /// <summary>
 /// Which operations go on during a recovery. In phase 1 any tree may yet turn out to be unsettled, so a master serves only its
 /// own users, on trees without another lock, and with the tokens of the generation before. In phase 2 it serves all members on
-/// the trees that it keeps. "Recovery" in docs/internals/lock-managers.md has the argument.
+/// the trees that it keeps, and a <see cref="Canvass"/> finds masters for new names. "Recovery" in
+/// docs/internals/lock-managers.md has the argument.
 /// </summary>
 internal sealed class EarlyService(LockSpaceView view, LockTable table, RouteCheck check)
 {
@@ -50,7 +51,7 @@ internal sealed class EarlyService(LockSpaceView view, LockTable table, RouteChe
         _knowsUnsettled = true;
     }
 
-    /// <summary>As holder: true if the lock's operation may go to the master now, which its route then names.</summary>
+    /// <summary>As holder: true if the operation may go to the master that its route then names, or else to a canvass.</summary>
     public bool TryRoute(LocalLock local)
     {
         if (!IsOn)
@@ -67,11 +68,22 @@ internal sealed class EarlyService(LockSpaceView view, LockTable table, RouteChe
             return true;
         }
 
-        return ServesAll && isValid && route.Since < view.Generation && route.Master != MemberId.None;
+        return route.Master == MemberId.None ? MayCanvass(route) : ServesAll && isValid && route.Since < view.Generation;
     }
 
+    /// <summary>A large lock space has no links for asking every member.</summary>
+    public bool MayCanvass(Route route) => ServesAll
+        && view.Abilities.AllHave(Abilities.Canvass)
+        && !view.MeshLimit.IsExceeded
+        && check.MayBeUnused(route)
+        && !table.Contains(route.Name);
+
     /// <summary>As master, with the lease. This member's own operations have passed <see cref="TryRoute"/>.</summary>
-    public bool Serves(MemberId from, LockMessageBody body) => (from == view.Self ? IsOn : ServesAll) && body switch
+    public bool Serves(MemberId from, LockMessageBody body) => body is LockMessageBody.Lookup lookup
+        ? lookup.IsUnused && view is { State: LockSpaceState.Recovering, HasDeclared: false }
+        : (from == view.Self ? IsOn : ServesAll) && IsInKeptTree(from, body);
+
+    private bool IsInKeptTree(MemberId from, LockMessageBody body) => body switch
     {
         LockMessageBody.Request { Parent: 0 } request => Keeps(request.Resource),
         LockMessageBody.Request request => Keeps(new LockId(from, request.Parent)),

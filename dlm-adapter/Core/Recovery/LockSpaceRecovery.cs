@@ -130,7 +130,7 @@ internal sealed class LockSpaceRecovery(
         }
     }
 
-    public void OnHolding(MemberId from, IReadOnlyList<AdoptedLock> locks)
+    public void OnHolding(MemberId from, ReadOnlySpan<AdoptedLock> locks)
     {
         if (!IsRecovering)
         {

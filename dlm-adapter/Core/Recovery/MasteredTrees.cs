@@ -8,7 +8,7 @@ internal sealed class MasteredTrees(LockSpaceView view, LockTable table, Reliabl
     private Func<MemberId, bool> IsGone => field ??= owner => !view.IsMember(owner) && !view.IsUnfenced(owner);
 
     /// <summary>Drops the locks of departed members, unused trees, and what was adopted in a pass that was broken off.</summary>
-    public IEnumerable<int> Tidy() => WorkSlice.Walk(() => table.RootCount, place =>
+    public IEnumerable<int> Tidy() => view.Slice.Walk(() => table.RootCount, place =>
     {
         table.PurgeAt(place, IsGone);
         ref readonly TableRoot root = ref table.RootAt(place);
@@ -24,7 +24,7 @@ internal sealed class MasteredTrees(LockSpaceView view, LockTable table, Reliabl
         }
     });
 
-    public IEnumerable<int> Purge() => WorkSlice.Walk(() => table.RootCount, place => table.PurgeAt(place, IsGone));
+    public IEnumerable<int> Purge() => view.Slice.Walk(() => table.RootCount, place => table.PurgeAt(place, IsGone));
 
     /// <summary>Reports each tree whose entry its directory member lacks.</summary>
     public IEnumerable<int> TellDirectory()
@@ -36,7 +36,7 @@ internal sealed class MasteredTrees(LockSpaceView view, LockTable table, Reliabl
 
         var batches = new MessageBatches<ResourceName>(
             channel, view.Options.BatchSize, static full => new LockMessageBody.Mastered(full));
-        foreach (int place in WorkSlice.Walk(() => table.RootCount, at => Tell(at, batches)))
+        foreach (int place in view.Slice.Walk(() => table.RootCount, at => Tell(at, batches)))
         {
             yield return place;
         }

@@ -29,4 +29,13 @@ internal enum RecoveryMutations
 
     /// <summary>Stay in the directory as the master of a name whose lookup was answered too late.</summary>
     DropLateAnswers = 1 << 7,
+
+    /// <summary>Call a name unused although a lock in it has yet to be claimed (S8).</summary>
+    HideClaims = 1 << 8,
+
+    /// <summary>Call a name unused that was reported in this recovery, and given back since (S6).</summary>
+    VouchAfterRecovery = 1 << 9,
+
+    /// <summary>Take a name for new although a lock in it was replayed (S3).</summary>
+    CanvassUnsettled = 1 << 10,
 }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -23,7 +22,7 @@ internal sealed class Remastering(
 {
     private const int PrefetchRun = 64;
 
-    private readonly UnsettledClaims _kept = new(peers, unsettled);
+    private readonly UnsettledClaims _kept = new(view, peers, unsettled);
 
     public InheritedLocks Inherited => inherited;
 
@@ -66,9 +65,8 @@ internal sealed class Remastering(
     }
 
     /// <summary><see cref="TakeClaim"/> for each lock of a message.</summary>
-    public void TakeClaims(MemberId owner, IReadOnlyList<AdoptedLock> batch)
+    public void TakeClaims(MemberId owner, ReadOnlySpan<AdoptedLock> claims)
     {
-        ReadOnlySpan<AdoptedLock> claims = batch is List<AdoptedLock> list ? CollectionsMarshal.AsSpan(list) : batch.ToArray();
         foreach (ref readonly AdoptedLock held in claims)
         {
             Prefetch(held.Resource);
@@ -154,7 +152,7 @@ internal sealed class Remastering(
     {
         // Most have been granted by few masters in few generations.
         (MemberId Master, uint Since, bool HasKept) last = default;
-        return WorkSlice.Walk(() => locks.PackedCount, Visit);
+        return view.Slice.Walk(() => locks.PackedCount, Visit);
 
         void Visit(int place)
         {

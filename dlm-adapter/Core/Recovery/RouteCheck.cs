@@ -26,4 +26,15 @@ internal sealed class RouteCheck(LockSpaceView view, RecoveryPeers peers, Unsett
 
         return route.IsValid;
     }
+
+    /// <summary>Whether a tree may be unused for all that this member knows. Replayed locks have new routes too.</summary>
+    public bool MayBeUnused(Route route)
+    {
+        if (Mutants.IsOn(view.Options.RecoveryMutations, RecoveryMutations.CanvassUnsettled))
+        {
+            return route.IsNew;
+        }
+
+        return route.IsNew && !unsettled.Contains(route.Name);
+    }
 }

@@ -7,7 +7,7 @@ namespace Cluster.Locks.Mastering;
 /// Claims on unsettled trees, which their new master keeps until it has all. A user may replay a lock that it has released;
 /// adopted in the order of arrival, that claim could displace the true holder's.
 /// </summary>
-internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsettled)
+internal sealed class UnsettledClaims(LockSpaceView view, RecoveryPeers peers, UnsettledTrees unsettled)
 {
     private readonly GradualMap<LockId, StrongBox<int>> _depths = new();
     private readonly StrongBox<int> _rootDepth = new(1);
@@ -60,7 +60,7 @@ internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsett
     }
 
     /// <summary>A walk that finds the resources with a kept claim that was granted in a later generation than this.</summary>
-    public IEnumerable<int> FindGrantedAfter(Generation generation, NameSet into) => WorkSlice.Walk(() => _kept.Count, at =>
+    public IEnumerable<int> FindGrantedAfter(Generation generation, NameSet into) => view.Slice.Walk(() => _kept.Count, at =>
     {
         if (_kept[at].Held.Token >= FencingToken.Compose(generation.Next, 0))
         {

@@ -80,6 +80,11 @@ internal sealed class LocalLocks(int unpacked)
     public bool HasLockIn(ResourceName root) =>
         _routes.TryGetValue(root, out Route? route) ? route.Locks > 0 : _packed.Find(root) >= 0;
 
+    /// <summary>The same, without requests that have never had a master to go to.</summary>
+    public bool MayHoldIn(ResourceName root) => _routes.TryGetValue(root, out Route? route)
+        ? route is { Locks: > 0, IsNew: false }
+        : _packed.Find(root) >= 0;
+
     /// <inheritdoc cref="LargeMap{TKey, TValue}.Walk"/>
     public IEnumerable<Route> WalkRoutes() => _routes.Walk();
 

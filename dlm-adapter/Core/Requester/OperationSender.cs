@@ -15,6 +15,7 @@ internal sealed class OperationSender(
     ResourceDirectory directory,
     ResourceMaster ownMaster,
     EarlyService early,
+    Canvass canvass,
     AnswerReceiver answers)
 {
     private bool _lettingGo;
@@ -47,7 +48,11 @@ internal sealed class OperationSender(
         if (master == MemberId.None)
         {
             route.Waiting.Add(asking.Number);
-            LookUp(route);
+            if (!route.LookupUnderWay && (view.IsServing || canvass.Begin(route.Name)))
+            {
+                LookUp(route);
+            }
+
             return;
         }
 
@@ -191,10 +196,34 @@ internal sealed class OperationSender(
         }
 
         route.LookupUnderWay = false;
+        Follow(route, master);
+    }
+
+    /// <summary>A peer's answer to a canvass. After the recovery, the directory has been asked in the usual way.</summary>
+    public void OnNameAnswered(MemberId from, LockMessageBody.NameAnswered answer)
+    {
+        bool isUnused = canvass.Count(answer.Resource, answer.Use);
+        if (routes.Find(answer.Resource) is not { LookupUnderWay: false, Waiting.Count: > 0 } route || !early.MayCanvass(route))
+        {
+            return;
+        }
+
+        if (isUnused)
+        {
+            LookUp(route);
+        }
+        else if (answer.Use == NameUse.Mastered)
+        {
+            Follow(route, from);
+        }
+    }
+
+    // A master that is found during a recovery has not completed it, as far as this member knows.
+    private void Follow(Route route, MemberId master)
+    {
         if (route.Master == MemberId.None && view.IsMember(master))
         {
-            route.Master = master;
-            route.Since = view.Generation;
+            (route.Master, route.Since, route.IsValid) = (master, view.LastCompleted, true);
             route.IsFirstUse = master == view.Self && route is { Locks: 1, IsPaused: false };
         }
 
@@ -276,19 +305,14 @@ internal sealed class OperationSender(
 
     private void LookUp(Route route)
     {
-        if (route.LookupUnderWay)
-        {
-            return;
-        }
-
         MemberId member = directory.MemberFor(route.Name);
         if (member == view.Self)
         {
-            OnMasterIs(route.Name, directory.FindOrAdd(route.Name, view.Self), directory.TokenFloor);
+            OnMasterIs(route.Name, directory.Answer(route.Name, view.Self), directory.TokenFloor);
             return;
         }
 
         route.LookupUnderWay = true;
-        channel.Send(member, new LockMessageBody.Lookup(route.Name));
+        channel.Send(member, new LockMessageBody.Lookup(route.Name) { IsUnused = !view.IsRecovered });
     }
 }

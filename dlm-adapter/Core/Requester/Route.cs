@@ -40,6 +40,9 @@ internal sealed class Route(ResourceName name)
     public Generation CheckedIn;
     public bool IsValid;
 
+    /// <summary>It has never named a master, so no lock is held through it.</summary>
+    public bool IsNew => Since == Generation.Zero;
+
     /// <summary>Used by one lock, and nothing is under way.</summary>
     public bool IsAtRest => this is { Locks: 1, LookupUnderWay: false, Keepers: 0, IsPaused: false, Waiting.Count: 0 };
 

@@ -15,7 +15,10 @@ internal static class BodyReader
     public static LockMessageBody? Read(Proto.LockSpaceMessage wire) => wire.BodyCase switch
     {
         Proto.LockSpaceMessage.BodyOneofCase.None => null,
-        Proto.LockSpaceMessage.BodyOneofCase.Lookup => new LockMessageBody.Lookup(Name(wire.Lookup.Resource)),
+        Proto.LockSpaceMessage.BodyOneofCase.Lookup => new LockMessageBody.Lookup(Name(wire.Lookup.Resource))
+        {
+            IsUnused = wire.Lookup.IsUnused,
+        },
         Proto.LockSpaceMessage.BodyOneofCase.MasterIs => new LockMessageBody.MasterIs(
             Name(wire.MasterIs.Resource),
             new MemberId(Positive(wire.MasterIs.Master, "master")),
@@ -71,6 +74,10 @@ internal static class BodyReader
         {
             Repeats = wire.NotMaster.Repeats,
         },
+        Proto.LockSpaceMessage.BodyOneofCase.AskName => new LockMessageBody.AskName(Name(wire.AskName.Resource)),
+        Proto.LockSpaceMessage.BodyOneofCase.NameAnswered => new LockMessageBody.NameAnswered(
+            Name(wire.NameAnswered.Resource),
+            wire.NameAnswered.Use <= (uint)NameUse.Mastered ? (NameUse)wire.NameAnswered.Use : NameUse.Unknown),
         Proto.LockSpaceMessage.BodyOneofCase.CheckLocks => new LockMessageBody.CheckLocks(Numbers(wire.CheckLocks)),
         Proto.LockSpaceMessage.BodyOneofCase.LocksMissing => new LockMessageBody.LocksMissing(Numbers(wire.LocksMissing)),
         Proto.LockSpaceMessage.BodyOneofCase.Blocking => new LockMessageBody.Blocking(
@@ -138,7 +145,7 @@ internal static class BodyReader
                 held.Operation,
                 held.HasRequested ? held.Requested : null,
                 held.Flags,
-                held.Value,
+                held.Value.Span,
                 held.ValueSequence,
                 held.Parent,
                 held.Range);
@@ -155,7 +162,7 @@ internal static class BodyReader
         uint operation,
         uint? requested,
         uint flags,
-        Google.Protobuf.ByteString value,
+        ReadOnlySpan<byte> value,
         ulong valueSequence,
         ulong parent,
         Proto.RangeTerms? range) =>
@@ -179,8 +186,10 @@ internal static class BodyReader
         : throw new LockMessageFormatException(
             $"a resource name of {text.Length} characters arrived, but one has 1 to {ResourceName.MaxBytes} bytes; close the link");
 
-    internal static ValueContents Value(Google.Protobuf.ByteString bytes) => bytes.Length <= LockTableOptions.MaxValueBlockSize
-        ? ValueContents.Copy(bytes.Span)
+    internal static ValueContents Value(Google.Protobuf.ByteString bytes) => Value(bytes.Span);
+
+    private static ValueContents Value(ReadOnlySpan<byte> bytes) => bytes.Length <= LockTableOptions.MaxValueBlockSize
+        ? ValueContents.Copy(bytes)
         : throw Bad("length of a value block", (ulong)bytes.Length);
 
     internal static LockMode Mode(uint value) => value <= (uint)LockMode.EX ? (LockMode)value : throw Bad("mode", value);

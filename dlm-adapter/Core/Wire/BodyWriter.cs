@@ -10,7 +10,7 @@ internal static class BodyWriter
         switch (body)
         {
             case LockMessageBody.Lookup lookup:
-                wire.Lookup = new Proto.Lookup { Resource = lookup.Resource.Text };
+                wire.Lookup = new Proto.Lookup { Resource = lookup.Resource.Text, IsUnused = lookup.IsUnused };
                 break;
             case LockMessageBody.MasterIs found:
                 wire.MasterIs = new Proto.MasterIs
@@ -83,6 +83,12 @@ internal static class BodyWriter
             case LockMessageBody.NotMaster refused:
                 wire.NotMaster = new() { Number = refused.Number, Operation = refused.Operation, Repeats = refused.Repeats };
                 break;
+            case LockMessageBody.AskName asked:
+                wire.AskName = new() { Resource = asked.Resource.Text };
+                break;
+            case LockMessageBody.NameAnswered answer:
+                wire.NameAnswered = new() { Resource = answer.Resource.Text, Use = (uint)answer.Use };
+                break;
             case LockMessageBody.CheckLocks asked:
                 wire.CheckLocks = new() { Numbers = { asked.Numbers } };
                 break;
@@ -124,7 +130,7 @@ internal static class BodyWriter
             case LockMessageBody.PhasePassed passed:
                 wire.PhasePassed = MemberCodec.Write(passed);
                 break;
-            case LockMessageBody.Mastered or LockMessageBody.Unsettled:
+            case LockMessageBody.Mastered or LockMessageBody.Holding or LockMessageBody.Unsettled:
                 WriteBatch(body, wire);
                 break;
             default:
@@ -142,6 +148,9 @@ internal static class BodyWriter
                 wire.Mastered = new Proto.Mastered();
                 wire.Mastered.Resources.AddRange(mastered.Resources.Select(name => name.Text));
                 break;
+            case LockMessageBody.Holding holding:
+                wire.Holding = new() { Locks = { holding.Locks.Select(Write) } };
+                break;
             case LockMessageBody.Unsettled unsettled:
                 Invariant.Check(unsettled.Resources.Count <= LockMessageCodec.MaxBatch, "a batch of names fits one message");
                 wire.Unsettled = new Proto.Mastered();
@@ -151,6 +160,29 @@ internal static class BodyWriter
                 Invariant.Check(false, "every kind of message has a wire form");
                 break;
         }
+    }
+
+    private static Proto.AdoptedLock Write(AdoptedLock held)
+    {
+        Proto.AdoptedLock wire = new()
+        {
+            Resource = held.Resource.Text,
+            Number = held.Number,
+            Granted = (uint)held.Granted,
+            Token = held.Token.Value,
+            Operation = held.Operation,
+            Flags = (uint)held.Flags,
+            Value = Write(held.Value),
+            ValueSequence = held.ValueSequence,
+            Parent = held.Parent,
+            Range = RangeCodec.Write(held.Range),
+        };
+        if (held.Requested is { } requested)
+        {
+            wire.Requested = (uint)requested;
+        }
+
+        return wire;
     }
 
     // The bytes never change, so they need no copy.

@@ -51,7 +51,7 @@ internal static class DirectoryCodec
 
         return !ResourceName.TryCreate(Encoding.ASCII.GetString(resource), out ResourceName name) ? null : bodyTag switch
         {
-            LookupTag => new LockMessageBody.Lookup(name),
+            LookupTag => new LockMessageBody.Lookup(name) { IsUnused = second != 0 },
             MasterIsTag when second > 0 && third <= FencingToken.MaxCounter =>
                 new LockMessageBody.MasterIs(name, new MemberId(second), third),
             ForgetTag when second <= FencingToken.MaxCounter => new LockMessageBody.Forget(name, second),
@@ -61,7 +61,7 @@ internal static class DirectoryCodec
 
     private static Parts? PartsOf(LockMessageBody body) => body switch
     {
-        LockMessageBody.Lookup lookup => new Parts(LookupTag, lookup.Resource),
+        LockMessageBody.Lookup lookup => new Parts(LookupTag, lookup.Resource, lookup.IsUnused ? 1U : 0),
         LockMessageBody.MasterIs found => new Parts(MasterIsTag, found.Resource, found.Master.Value, found.TokenFloor),
         LockMessageBody.Forget forget => new Parts(ForgetTag, forget.Resource, forget.TokenFloor),
         _ => null,

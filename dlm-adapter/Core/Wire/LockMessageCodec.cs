@@ -22,12 +22,12 @@ public static class LockMessageCodec
         return bytes;
     }
 
-    /// <summary>Any message, by way of the objects that Protocol Buffers has for its fields; only batches of locks have none.</summary>
+    /// <summary>Any message, by way of the objects that Protocol Buffers has for its fields; only locks at rest have none.</summary>
     internal static byte[] EncodeByFields(LockMessage message)
     {
-        if (message.Body is LockMessageBody.Holding holding)
+        if (message.Body is LockMessageBody.Holding holding && HoldingCodec.TryEncode(message, holding.AsSpan()) is { } batch)
         {
-            return HoldingCodec.Encode(message, holding.Locks);
+            return batch;
         }
 
         var wire = new Proto.LockSpaceMessage

@@ -35,6 +35,102 @@ public sealed class ContinuityTests
         Catch(RecoveryMutations.TrustAnyDirectory, test => test.A_released_member_is_told_its_whole_share());
         Catch(RecoveryMutations.KeepStaleEntries, test => test.The_name_of_a_dead_master_is_free());
         Catch(RecoveryMutations.DropLateAnswers, test => test.A_lookup_that_is_answered_too_late_leaves_no_entry());
+        Catch(RecoveryMutations.HideClaims, test => test.A_name_whose_claim_is_outstanding_is_not_new());
+        Catch(RecoveryMutations.VouchAfterRecovery, test => test.A_name_whose_report_is_outstanding_is_not_new());
+        Catch(RecoveryMutations.CanvassUnsettled, test => test.A_name_with_a_replayed_lock_is_not_new());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void New_names_are_granted_during_a_recovery(bool isJoin)
+    {
+        Begin(isJoin ? [1, 2] : [1, 2, 3, 4]);
+        HoldMany(1);
+        if (isJoin)
+        {
+            _space.Add(3, 3);
+        }
+        else
+        {
+            _space.Kill(4);
+        }
+
+        _space.StartAll(2);
+        string[] names = [.. Enumerable.Range(0, 20).Select(each => $"new{each}")];
+        LockId[] held = Array.ConvertAll(names, name => Ask(2, name, LockMode.EX));
+        LockId[] second = Array.ConvertAll(names, name => Ask(1, name, LockMode.EX));
+        Assert.All(held, id => Assert.True(_space.IsGranted(id)));
+        Assert.DoesNotContain(second, _space.IsGranted);
+
+        Array.ForEach(held, id => _space.Unlock(id));
+        _space.DeliverAll();
+        Assert.All(second, id => Assert.True(_space.IsGranted(id)));
+        Assert.All(_space.Members, member => Assert.Equal(LockSpaceState.Recovering, _space[member].State));
+
+        Settle();
+        Assert.Equal(Many + names.Length, _space.Members.Sum(member => _space[member].Counters.DirectoryEntries));
+        Assert.DoesNotContain(names, name => _space.IsGranted(Ask(3, name, LockMode.EX)));
+    }
+
+    [Fact]
+    public void A_name_whose_claim_is_outstanding_is_not_new()
+    {
+        Begin(1, 2, 3);
+        HoldMany(2);
+        Ask(3, "r", LockMode.NL);
+        Ask(2, "r", LockMode.EX);
+        _space.Kill(3);
+        _space.StartAll(2);
+
+        Assert.False(_space.IsGranted(Ask(1, "r", LockMode.EX)));
+    }
+
+    [Fact]
+    public void A_name_with_a_replayed_lock_is_not_new()
+    {
+        Begin(1, 2);
+        HoldMany(1);
+        ReplaceSecond("r", LockMode.EX, _space.Granted(Ask(2, "r", LockMode.EX)).Token, restoredBefore: Many);
+        for (int slice = 0; !_space.Sent.Any(sent => sent is { From: 3, Body: LockMessageBody.PhaseDone }); slice++)
+        {
+            Assert.InRange(slice, 0, 1000);
+            _space.Do(3, core => core.Tick(_space.Now));
+            _space.DeliverAll();
+        }
+
+        Assert.False(_space.IsGranted(Ask(1, "r", LockMode.EX)));
+    }
+
+    [Fact]
+    public void A_name_whose_report_is_outstanding_is_not_new()
+    {
+        Begin(1, 2);
+        string name = Enumerable.Range(0, 100).Select(each => $"r{each}").First(each => DirectoryOfThree(each) == 3);
+        _space.Unlock(Ask(1, name, LockMode.EX));
+        _space.Add(3, 3);
+        _space.StartAll(2);
+
+        _space.DeliverAllBefore(sent => sent is (1, 3, LockMessageBody.PhaseDone));
+        LockId next = _space.Request(2, name, LockMode.EX);
+        _space.DeliverAll((from, to) => from != 1 && to != 1);
+        _space.DeliverAllBefore(sent => IsLate(sent) || sent.Body is LockMessageBody.AskName);
+        LockId first = _space.Request(1, name, LockMode.EX);
+        _space.Unlock(first);
+        _space.Now += 2 * _space.Options.IdleResource;
+        _space.Do(1, core => core.Tick(_space.Now));
+        Assert.Contains(_space.Sent, sent => sent.Body is LockMessageBody.Forget);
+
+        _space.DeliverAllBefore(IsLate);
+        Settle();
+        Assert.True(_space.Granted(next).Token > _space.Granted(first).Token);
+
+        // Only member 1 recovers.
+        static bool IsLate((ulong From, ulong To, LockMessageBody? Body) sent) =>
+            sent is (1, 3, LockMessageBody.Mastered) or (3, 2, LockMessageBody.PhaseDone { Phase: RecoveryPhase.Locks });
+
+        static ulong DirectoryOfThree(string name) =>
+            Rendezvous.Choose(ResourceName.Create(name), DirectoryShare.Of([(new(1), 1), (new(2), 1), (new(3), 1)])).Value;
     }
 
     [Fact]
@@ -305,10 +401,15 @@ public sealed class ContinuityTests
     }
 
     // Member 3 succeeds member 2 with one replayed lock. No message of that recovery has arrived yet.
-    private void ReplaceSecond(string name, LockMode mode, FencingToken token)
+    private void ReplaceSecond(string name, LockMode mode, FencingToken token, int restoredBefore = 0)
     {
         _space.Kill(2);
         _space.Add(3, 3);
+        for (int each = 0; each < restoredBefore; each++)
+        {
+            _space[3].Restore(_space.Request(3, $"other{each}", mode), new RestoredLock(new MemberId(2), token));
+        }
+
         _space[3].Restore(_space.Request(3, name, mode), new RestoredLock(new MemberId(2), token));
         GroupMember[] members = [LockSpaceDriver.MemberOf(1, 1), LockSpaceDriver.MemberOf(3, 3)];
         foreach (ulong member in _space.Members)

@@ -142,7 +142,7 @@ public sealed class LockMessageCodecTests
         AdoptedLock[] locks =
         [
             .. Enumerable.Range(1, 60).Select(i => new AdoptedLock(Name, (ulong)i << i, LockMode.PR, Token, (uint)i, null, LockFlags.None)),
-            new(Name, 2, LockMode.NL, Token, 4, LockMode.NL, LockFlags.QueCvt) { Parent = 1, Value = Value, ValueSequence = 9 },
+            new(Name, 2, LockMode.NL, Token, 4, null, LockFlags.QueCvt) { Parent = 1, Value = Value, ValueSequence = 9 },
         ];
         var message = new LockMessage(new Generation(1), 300, 7, new LockMessageBody.Holding(locks));
         byte[] bytes = LockMessageCodec.Encode(message);
@@ -155,7 +155,7 @@ public sealed class LockMessageCodecTests
         // A later version may say more of a lock, and of the message.
         byte[] more = [.. wire.Holding.Locks[0].ToByteArray(), 0x98, 0x06, 0x05];
         wire.Holding.Locks[0] = Wire.Proto.AdoptedLock.Parser.ParseFrom(more);
-        Assert.Equal(locks, ((LockMessageBody.Holding)HoldingCodec.TryDecode(wire.ToByteArray())!.Value.Body!).Locks);
+        Assert.Equal(locks, ((LockMessageBody.Holding)LockMessageCodec.Decode(wire.ToByteArray()).Body!).Locks);
         byte[] longer = [.. wire.ToByteArray(), 0x98, 0x06, 0x05];
         Assert.Null(HoldingCodec.TryDecode(longer));
         Assert.Equal(locks, ((LockMessageBody.Holding)LockMessageCodec.Decode(longer).Body!).Locks);

@@ -185,6 +185,10 @@ internal sealed class LockSpaceDriver
         }
     }
 
+    /// <summary>The same, but each link stops at its first message that matches.</summary>
+    public void DeliverAllBefore(Predicate<(ulong From, ulong To, LockMessageBody? Body)> isLate) => DeliverAll((from, to) =>
+        !isLate((from, to, LockMessageCodec.Decode(_underWay.Find(each => (each.From, each.To) == (from, to)).Bytes).Body)));
+
     /// <summary>Delivers the oldest message under way; false when there is none.</summary>
     public bool DeliverOne()
     {
