@@ -123,7 +123,7 @@ TEXT
 package_for_servers() {
   local tree=$work/$arch/clusterd plugins=$work/$arch/clusterd-plugins wheel name programs
   wheel=$(packaging/python.sh "$version" "$work" "$tree")
-  packaging/programs.sh --arch "$arch" "$tree/usr/lib/clusterd" lockd cluster-dlmd clusterctl clusterd
+  packaging/programs.sh --arch "$arch" "$tree/usr/lib/clusterd" lockd cluster-dlmd clusterctl clusterctl-lock clusterd
   packaging/programs.sh --arch "$arch" "$plugins/usr/lib/clusterd" clusterd-plugins
   programs=({"$tree","$plugins"}/usr/lib/clusterd/*)
   packaging/sbom.sh --arch "$arch" "$version" "${programs[@]}" "$wheel" >"$work/sbom" &
@@ -154,7 +154,7 @@ package_for_kubernetes() {
     if [ -d "$work/$each" ]; then
       ln -s "$work/$each"/*/usr/lib/clusterd/* "$programs/"
     else
-      packaging/programs.sh --arch "$each" "$programs" lockd clusterctl clusterd clusterd-plugins
+      packaging/programs.sh --arch "$each" "$programs" lockd clusterctl clusterctl-lock clusterd clusterd-plugins
     fi
     packaging/image.sh "$programs" "$out/clusterd_${version}_$each.oci.tar" "$each"
     echo "$out/clusterd_${version}_$each.oci.tar"

@@ -120,6 +120,7 @@ install -d -m 750 owned/{var/lib,run}/cluster
 pack 10001 -rf base.tar -C owned ./run/cluster ./var/lib/cluster
 
 install -D -t programs/usr/local/bin "$programs"/{clusterd,lockd,clusterctl}
+[ ! -x "$programs/clusterctl-lock" ] || install -t programs/usr/local/bin "$programs/clusterctl-lock"
 install -D -m 644 -t programs/usr/share/doc/clusterd "$source"/packaging/{debian/copyright,THIRD-PARTY-NOTICES}
 pack 0 -cf programs.tar -C programs .
 layers=(base programs)

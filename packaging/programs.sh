@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds programs as they are shipped: packaging/programs.sh [--arch ARCH] DIR NAME... (clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins). The first four are compiled to machine code: they
-# need no runtime, start at once and take little memory. clusterd-plugins loads plug-ins of others, which only the .NET runtime can; it has that in itself.
+# Builds programs as they are shipped: packaging/programs.sh [--arch ARCH] DIR NAME...
+# clusterd, lockd, clusterctl, clusterctl-lock and cluster-dlmd are compiled to machine code: they need no runtime, start at once
+# and take little memory. clusterd-plugins loads plug-ins of others, which only the .NET runtime can; it has that in itself.
 # Programs that CLUSTER_PROGRAMS, or for arm64 CLUSTER_PROGRAMS_ARM64, already holds are taken from there.
 # Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler or the runtime could not be fetched.
 set -euo pipefail
@@ -18,6 +19,7 @@ trap 'rm -rf "$logs"' EXIT
 declare -A projects=(
   [clusterd]=api/Server/Cluster.Api.Server.csproj
   [clusterctl]=api/Cli/Cluster.Api.Cli.csproj
+  [clusterctl-lock]=api/Lock/Cluster.Api.Lock.csproj
   [lockd]=dlm-adapter/UserSpace/Server/Cluster.Locks.UserSpace.Server.csproj
   [cluster-dlmd]=dlm-adapter/LinuxKernel/Cluster.Locks.LinuxKernel.csproj
   [clusterd-plugins]=fencing-agents/PlugInHost/Cluster.Fencing.PlugInHost.csproj
@@ -58,7 +60,7 @@ for name in "$@"; do
   if [ -n "$compiled" ] && [ -x "$compiled/$name" ]; then
     take "$compiled/$name"
   elif [ -z "${projects[$name]:-}" ]; then
-    echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins" >&2
+    echo "cluster: unknown program '$name'; choose from ${!projects[*]}" >&2
     exit 2
   elif [ "$name" = clusterd-plugins ]; then
     ship "$name" --self-contained

@@ -36,6 +36,7 @@ describe() {
       return ;;
     clusterd) project=api/Server/Cluster.Api.Server ;;
     clusterctl) project=api/Cli/Cluster.Api.Cli ;;
+    clusterctl-lock) project=api/Lock/Cluster.Api.Lock ;;
     lockd) project=dlm-adapter/UserSpace/Server/Cluster.Locks.UserSpace.Server ;;
     cluster-dlmd) project=dlm-adapter/LinuxKernel/Cluster.Locks.LinuxKernel ;;
     clusterd-plugins)

@@ -59,7 +59,7 @@ internal static class CommandLine
             new ServiceCommand(common, console).Build(),
             new Drbd.DrbdCommand(common, console).Build(),
             new GroupsCommand(common, console).Build(),
-            new LockCommand(console).Build(),
+            new LockCommand(console.Error, console.Environment).Build(),
             new LocksCommand(common, console).Build(),
             new PurgeOrphansCommand(common, console).Build(),
             new SettingsCommand(common, console).Build(),
@@ -95,7 +95,7 @@ internal static class CommandLine
     public static async Task<int> RunAsync(string[] args, CliConsole console, Func<string, IDemoGuests>? guestsWithKernel = null)
     {
         var common = new CommonOptions();
-        RootCommand root = args is [LockCommand.Name, ..] ? BuildLock(common, console) : Build(common, console, guestsWithKernel);
+        RootCommand root = Build(common, console, guestsWithKernel);
         new NodeNames(common, console).AddTo(root);
         if (Flags.IsQuestion(args))
         {
@@ -152,13 +152,5 @@ internal static class CommandLine
             await console.Error.WriteLineAsync("Interrupted or timed out.").ConfigureAwait(false);
             return ExitCode.Refused;
         }
-    }
-
-    // Each lock starts this program twice, and needs no other command.
-    private static RootCommand BuildLock(CommonOptions common, CliConsole console)
-    {
-        var root = new RootCommand { new LockCommand(console).Build() };
-        common.AddTo(root);
-        return root;
     }
 }

@@ -6,7 +6,7 @@ using Cluster.Locks;
 namespace Cluster.Api.Cli.Locking;
 
 /// <summary><c>clusterctl lock NAME -- COMMAND</c>: runs a command under a lock of this node's lockd.</summary>
-internal sealed class LockCommand(CliConsole console)
+internal sealed class LockCommand(TextWriter errors, Func<string, string?> environment)
 {
     public const string Name = "lock";
     public const string SpaceVariable = "CLUSTER_LOCK_SPACE";
@@ -111,16 +111,35 @@ internal sealed class LockCommand(CliConsole console)
         command.Validators.Add(RefuseDescriptor);
 
         // Synchronous, so that the parser installs no signal handlers.
-        command.SetAction(result =>
-        {
-            LockJob job = Read(result);
-            OwnProcess.RestartWithSignalsBlocked();
-            KeeperLink? link = KeeperLink.Inherit();
-            return link is not null || LockTaker.EndsWithTree
-                ? new LockKeeper(job, link, console.Error).Run()
-                : LockFront.Run(job, console.Error);
-        });
+        command.SetAction(result => Run(Read(result)));
         return command;
+    }
+
+    /// <summary>Null for a request for help, a mistake, and a line that may have an option of all commands.</summary>
+    public LockJob? TryReadUsual(string[] words)
+    {
+        Command command = Build();
+        RootCommand root = [command];
+        ParseResult parsed = root.Parse(LockArguments.Separate(words, root));
+        try
+        {
+            return parsed.Action == command.Action
+                && Read(parsed) is { Command: [not ['-', ..], ..] } job
+                && !parsed.GetRequiredValue(_name).StartsWith('-')
+                ? job
+                : null;
+        }
+        catch (CliException)
+        {
+            return null;
+        }
+    }
+
+    public int Run(LockJob job)
+    {
+        OwnProcess.RestartWithSignalsBlocked();
+        KeeperLink? link = KeeperLink.Inherit();
+        return link is not null || LockTaker.EndsWithTree ? new LockKeeper(job, link, errors).Run() : LockFront.Run(job, errors);
     }
 
     // The form "flock 9".
@@ -155,7 +174,7 @@ internal sealed class LockCommand(CliConsole console)
         Require(result.GetValue(_conflictCode) is >= 0 and <= 255, "--conflict-exit-code must be from 0 to 255.");
         string inherited = Choose(null, SpaceVariable, DefaultSpace);
         string space = result.GetValue(_space) ?? inherited;
-        string? replaced = result.GetValue(_space) is null ? SpaceChange.Replaced(inherited, console.Environment) : null;
+        string? replaced = result.GetValue(_space) is null ? SpaceChange.Replaced(inherited, environment) : null;
         return new LockJob(
             Choose(result.GetValue(_socket), SocketVariable, DefaultSocket),
             space,
@@ -166,7 +185,7 @@ internal sealed class LockCommand(CliConsole console)
             Timeout = result.GetValue(_noWait) ? TimeSpan.Zero
                 : timeout is not null ? _timeout.Read(result)
                 : Timeout.InfiniteTimeSpan,
-            SpaceChange = SpaceChange.For(space, inherited, console.Environment),
+            SpaceChange = SpaceChange.For(space, inherited, environment),
             Warning = replaced is null ? null
                 : $"Locking in '{space}', the lock space of an enclosing 'clusterctl lock'. Without that, this command would "
                     + $"lock in '{replaced}', and not exclude this one. Give --space.",
@@ -198,7 +217,7 @@ internal sealed class LockCommand(CliConsole console)
     }
 
     private string Choose(string? given, string variable, string otherwise) =>
-        given ?? (console.Environment(variable) is { Length: > 0 } set ? set : otherwise);
+        given ?? (environment(variable) is { Length: > 0 } set ? set : otherwise);
 
     private static void Require(bool condition, string complaint)
     {

@@ -60,7 +60,7 @@ internal static unsafe class OwnProcess
     /// <summary>
     /// Returns only in a process that started with <see cref="Signals.Blocked"/> blocked. The runtime's threads exist before
     /// Main and inherit their mask, so the program is executed again to have it in all of them. The native program is spared
-    /// that by block-signals.c, if "lock" is its first argument.
+    /// that by start-lock.c, if "lock" is its first argument.
     /// </summary>
     public static void RestartWithSignalsBlocked()
     {

@@ -34,8 +34,8 @@ public sealed partial class ContentTests(BuiltPackages packages)
         Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry) && !SampleProject().IsMatch(entry));
         Assert.Equal(
             [
-                "cluster-dlmd", "clusterctl", "clusterd", "cmap", "ctdb-mutex-helper", "dlm-helper", "drbd-fence-peer", "lockd",
-                "restart-after-crash", "restart-in-place",
+                "cluster-dlmd", "clusterctl", "clusterctl-lock", "clusterd", "cmap", "ctdb-mutex-helper", "dlm-helper",
+                "drbd-fence-peer", "lockd", "restart-after-crash", "restart-in-place",
             ],
             Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 

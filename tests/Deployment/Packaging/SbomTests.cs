@@ -13,6 +13,7 @@ public sealed class SbomTests(BuiltPackages packages)
     {
         ["cluster-dlmd"] = ("dlm-adapter/LinuxKernel", ["NETCore.App.Runtime.NativeAOT"]),
         ["clusterctl"] = ("api/Cli", ["NETCore.App.Runtime.NativeAOT"]),
+        ["clusterctl-lock"] = ("api/Lock", ["NETCore.App.Runtime.NativeAOT"]),
         ["clusterd"] = ("api/Server", ["AspNetCore.App.Runtime", "NETCore.App.Runtime.NativeAOT"]),
         ["clusterd-plugins"] = ("fencing-agents/PlugInHost", ["NETCore.App.Runtime"]),
         ["lockd"] = ("dlm-adapter/UserSpace/Server", ["AspNetCore.App.Runtime", "NETCore.App.Runtime.NativeAOT"]),
