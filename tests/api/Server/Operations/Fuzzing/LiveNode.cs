@@ -45,7 +45,16 @@ internal sealed class LiveNode : IFenceDriver, IAsyncDisposable
                 MemberSocketPath = Path.Combine(live._folder, "m.sock"),
                 LogSegmentBytes = 1024 * 1024,
                 Fencing = policy,
-                Timing = MembershipTiming.Lan with { Lease = TimeSpan.FromSeconds(3), StartupGrace = TimeSpan.FromSeconds(3) },
+
+                // A stall begins the wait for n3's lease again, and a busy machine has many short ones.
+                Timing = MembershipTiming.Lan with
+                {
+                    Lease = TimeSpan.FromSeconds(3),
+                    StartupGrace = TimeSpan.FromSeconds(3),
+                    StallThreshold = TimeSpan.FromMilliseconds(900),
+                    ElectionTimeoutMin = TimeSpan.FromMilliseconds(1000),
+                    ElectionTimeoutMax = TimeSpan.FromMilliseconds(1200),
+                },
                 FailFast = (what, reason) => Console.Error.WriteLine($"{what} failed: {reason}"),
             },
             live,
