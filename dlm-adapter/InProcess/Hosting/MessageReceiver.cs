@@ -93,7 +93,7 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, bool sharesLoo
         or LockMessageBody.Lookup or LockMessageBody.MasterIs or LockMessageBody.Forget or LockMessageBody.NotMaster
         or LockMessageBody.Convert or LockMessageBody.Cancel or LockMessageBody.Blocking or LockMessageBody.Introduction
         or LockMessageBody.Survey or LockMessageBody.Surveyed or LockMessageBody.AskWriter or LockMessageBody.WriterAnswered
-        or LockMessageBody.AskUse or LockMessageBody.UseAnswered;
+        or LockMessageBody.AskUse or LockMessageBody.UseAnswered or LockMessageBody.AskName or LockMessageBody.NameAnswered;
 
     private void TakeArrived(bool flushes)
     {
