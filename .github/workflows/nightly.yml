@@ -83,6 +83,27 @@ jobs:
           global-json-file: global.json
       - run: ./cluster torture --minutes 60 --jobs 4 --seed "$((1000 + GITHUB_RUN_NUMBER))"
 
+  instructions:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    # The counts include OpenSSL and libc, so the budgets are for Debian 12.
+    container:
+      image: node:22-bookworm
+      options: --privileged --init
+      env:
+        GIT_CONFIG_COUNT: 1
+        GIT_CONFIG_KEY_0: safe.directory
+        GIT_CONFIG_VALUE_0: "*"
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: global.json
+      - run: ./cluster bench locks --only instructions --check
+
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 180

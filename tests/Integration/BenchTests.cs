@@ -149,6 +149,7 @@ public class BenchTests
 
     [Theory]
     [InlineData("redlock,contended", "contended")]
+    [InlineData("paired,remaster,killed,silent", "paired,remaster,killed,silent")]
     [InlineData("pause,holders", "pause,holders")]
     [InlineData("join,exit,resident", "join,exit,resident")]
     public async Task The_parts_with_lockds_of_their_own_write_their_figures_down(string parts, string withoutRivals)

@@ -39,7 +39,7 @@ install_for() {
     python3-setuptools python3-wheel python3-venv python3-gevent python3-eventlet rpm
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
-  need systemd-container pgbouncer corosync serf strace keepalived kmod redis-server python3-redis etcd-client ctdb
+  need systemd-container pgbouncer corosync serf strace keepalived kmod redis-server python3-redis etcd-client ctdb valgrind
   need_control_plane
 }
 

@@ -7,6 +7,8 @@ namespace Cluster.Benchmarks;
 /// <summary>System calls that the framework has no honest equivalent of.</summary>
 internal static partial class NativeMethods
 {
+    private const int Monotonic = 1;
+    private const int AbsoluteTime = 1;
     private const int ThreadCpuTime = 3;
     private const int SignalKill = 9;
     private const int SignalStop = 19;
@@ -74,6 +76,19 @@ internal static partial class NativeMethods
         }
     }
 
+    /// <summary>The same for all threads of a process (clock_getcpuclockid(3)).</summary>
+    public static long ProcessCpuNanoseconds(int process) =>
+        ClockOfProcess(process, out int clock) == 0 && ClockGetTime(clock, out TimeSpec time) == 0
+            ? (time.Seconds * 1_000_000_000) + time.Nanoseconds
+            : throw new InvalidOperationException($"process {process} has ended");
+
+    /// <summary>Sleeps until a <see cref="System.Diagnostics.Stopwatch"/> timestamp. .NET sleeps only whole milliseconds.</summary>
+    public static void SleepUntil(long timestamp)
+    {
+        TimeSpec until = new() { Seconds = timestamp / 1_000_000_000, Nanoseconds = timestamp % 1_000_000_000 };
+        _ = ClockSleep(Monotonic, AbsoluteTime, until, 0);
+    }
+
     /// <summary>geteuid(2): 0 for root.</summary>
     [LibraryImport("libc", EntryPoint = "geteuid")]
     public static partial uint EffectiveUser();
@@ -83,6 +98,12 @@ internal static partial class NativeMethods
 
     [LibraryImport("libc", EntryPoint = "clock_gettime")]
     private static partial int ClockGetTime(int clock, out TimeSpec time);
+
+    [LibraryImport("libc", EntryPoint = "clock_getcpuclockid")]
+    private static partial int ClockOfProcess(int process, out int clock);
+
+    [LibraryImport("libc", EntryPoint = "clock_nanosleep")]
+    private static partial int ClockSleep(int clock, int flags, in TimeSpec time, nint left);
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int FileDataSync(SafeFileHandle file);

@@ -23,7 +23,7 @@ internal static class CommandPart
         string folder = Directory.CreateDirectory(Path.Combine(parent, "command")).FullName;
         LocalClusterOptions nodes = new() { Folder = folder, WithFenceDevices = false, BmcTrouble = BmcTrouble.Unreachable };
         await using LocalCluster cluster = await LocalCluster.StartAsync(nodes, CancellationToken.None);
-        await ServersPart.UntilGrantingAsync(cluster.Nodes[0], cluster.Nodes.Count);
+        await ServersPart.UntilGrantingAsync(cluster.Nodes[0].LockdSocket, LocalCluster.UserSpaceSpace, cluster.Nodes.Count);
         using EtcdCluster? etcd = File.Exists(Etcdctl) && await EtcdCluster.VersionAsync() is not null
             ? await EtcdCluster.StartAsync(folder)
             : null;

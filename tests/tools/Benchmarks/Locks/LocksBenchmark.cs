@@ -31,7 +31,7 @@ internal static class LocksBenchmark
                 await File.WriteAllTextAsync(file, JsonSerializer.Serialize(report, LocksJson.Default.LocksReport));
             }
 
-            return 0;
+            return options.Checks && (report.Verdicts.Count == 0 || !report.Verdicts.TrueForAll(each => each.Met)) ? 1 : 0;
         }
         finally
         {

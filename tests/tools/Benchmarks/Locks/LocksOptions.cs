@@ -21,8 +21,10 @@ internal sealed record LocksOptions
           --deaths N       deaths there, one a second (default 60)
           --seed N         of the random numbers there
           --mutant         there too: give away what a dead member held without waiting for the proof that it is stopped; violations must be found
-          --only PART,...  only these: local, cached, remote, memory, table, ranges, recovery, others, lockd, command, deaths,
-                           redlock, contended, pause, holders, join, exit, resident
+          --only PART,...  only these: paired, instructions, remaster, killed, silent, redlock, contended, pause, holders, join,
+                           exit, resident, lockd, command, local, cached, remote, memory, table, ranges, recovery, others, deaths
+          --former FILE    another build's lockd, which paired, instructions and remaster compare with this one
+          --check          fail if a budget is missed, or none was measured
           --baseline FILE  compare remote and recovery with what another run, such as a former release's, wrote with --json
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
@@ -37,6 +39,11 @@ internal sealed record LocksOptions
     public string? JsonFile { get; init; }
 
     public JsonNode? Baseline { get; init; }
+
+    /// <summary>The path of another build's lockd.</summary>
+    public string? Former { get; init; }
+
+    public bool Checks { get; init; }
 
     public bool Quick { get; init; }
 
@@ -69,6 +76,13 @@ internal sealed record LocksOptions
             {
                 "--json" => options with { JsonFile = Value() },
                 "--baseline" => options with { Baseline = ReadReport(Value()) },
+                "--former" => options with
+                {
+                    Former = Value() is var path && File.Exists(path)
+                        ? Path.GetFullPath(path)
+                        : throw new FormatException($"--former needs the path of a lockd, but {path} is no file"),
+                },
+                "--check" => options with { Checks = true },
                 "--quick" => options with { Quick = true, Members = 8, Resources = 10_000, Deaths = 5 },
                 "--members" => options with { Members = OptionValues.Number(name, Value(), 3) },
                 "--resources" => options with { Resources = OptionValues.Number(name, Value(), 1) },

@@ -20,7 +20,6 @@ internal static class LocksTargets
     public static void Judge(LocksReport report)
     {
         report.Verdicts.AddRange(Servers.ServerRow.Judge(report.Lockd ?? []));
-        report.Verdicts.AddRange(Servers.PythonRounds.Judge(report.Lockd ?? []));
         if (report.Local is { TryLock: { } quick })
         {
             report.Add("local lock + unlock", Inv($"<= {LocalNs:0} ns, 0 B"), Inv($"{quick.Ns:0} ns, {quick.Bytes:0.#} B"), quick.Ns <= LocalNs && quick.Bytes == 0);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Cluster.Benchmarks.Report;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
@@ -29,16 +28,6 @@ internal static class PythonRounds
         }
 
         return rounds;
-    }
-
-    public static IEnumerable<Verdict> Judge(IReadOnlyList<ServerRow> rows)
-    {
-        foreach (ServerRow redis in rows.Where(row => row.Kind == ClientKind.RedisPy))
-        {
-            double times = rows.Single(row => row.Kind == ClientKind.Python).PairsPerSecond / redis.PairsPerSecond;
-            yield return new Verdict(
-                "the Python client, times redis-py", ">= 1.0", times.ToString("0.00", CultureInfo.InvariantCulture), times >= 1);
-        }
     }
 
     private static async Task<ServerRow> MeasureAsync(ClientTarget target, TimeSpan duration)

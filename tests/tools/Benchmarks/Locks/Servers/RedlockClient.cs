@@ -9,12 +9,15 @@ using Cluster.Benchmarks.Locks.Others;
 namespace Cluster.Benchmarks.Locks.Servers;
 
 /// <summary>
-/// Redlock on new names. It asks all three servers at once, and each DEL shares a write with the next SET. It has the lock when
-/// the two that it asked first have answered, which needs no poll. The third answer is read a round later.
+/// Redlock on new names. It asks all three servers at once, and each unlock shares a write with the next SET. It has the lock
+/// when the two that it asked first have answered, which needs no poll. The third answer is read a round later.
 /// </summary>
 internal sealed class RedlockClient : ILockClient
 {
     private const int Digits = 9;
+
+    // A plain DEL could remove the lock of another client, who has got the key after it expired.
+    private const string Unlock = "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) end return 0";
 
     private readonly List<SslStream> _servers = [];
     private readonly byte[] _request;
@@ -27,9 +30,7 @@ internal sealed class RedlockClient : ILockClient
     public RedlockClient(string address, string name)
     {
         string key = $"{name}-{new string('#', Digits)}";
-        _request = [.. RedisLocks.Command("DEL", key), .. RedisLocks.Command("SET", key, "1", "NX", "PX", "30000")];
-        _deletedAt = Array.IndexOf(_request, (byte)'#');
-        _setAt = Array.IndexOf(_request, (byte)'#', _deletedAt + Digits);
+        string script = "";
         string[] parts = address.Split(',');
         foreach (string port in parts.Skip(1))
         {
@@ -40,7 +41,15 @@ internal sealed class RedlockClient : ILockClient
                 leaveInnerStreamOpen: false,
                 (_, certificate, _, _) => certificate?.GetCertHashString(HashAlgorithmName.SHA256) == parts[0]));
             _servers[^1].AuthenticateAsClient("localhost");
+            script = LoadUnlock(_servers[^1]);
         }
+
+        _request =
+        [
+            .. RedisLocks.Command("EVALSHA", script, "1", key, name), .. RedisLocks.Command("SET", key, name, "NX", "PX", "30000"),
+        ];
+        _deletedAt = Array.IndexOf(_request, (byte)'#');
+        _setAt = Array.IndexOf(_request, (byte)'#', _deletedAt + Digits);
     }
 
     public ValueTask UseAsync()
@@ -66,6 +75,15 @@ internal sealed class RedlockClient : ILockClient
     {
         _servers.ForEach(server => server.Dispose());
         return ValueTask.CompletedTask;
+    }
+
+    // Returns the script's hash, of 40 digits.
+    private static string LoadUnlock(SslStream server)
+    {
+        server.Write(RedisLocks.Command("SCRIPT", "LOAD", Unlock));
+        byte[] answer = new byte["$40\r\n\r\n".Length + 40];
+        server.ReadExactly(answer);
+        return Encoding.ASCII.GetString(answer, "$40\r\n".Length, 40);
     }
 
     private static void ReadGrant(SslStream server)

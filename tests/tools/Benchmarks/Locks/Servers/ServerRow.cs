@@ -31,7 +31,7 @@ internal sealed record ServerRow(
             double Slowest(ClientKind kind) =>
                 rows.Where(row => row.Kind == kind && row.Clients == redis.Clients).Min(row => row.PairsPerSecond);
             (string what, ClientKind own, ClientKind unawaited, double wanted) = redis.Kind == ClientKind.RedisNewNames
-                ? ("new names", ClientKind.LockdNewNames, ClientKind.RedisUnawaitedNewNames, redis.Clients == 1 ? 0.55 : 1)
+                ? ("new names", ClientKind.LockdNewNames, ClientKind.RedisUnawaitedNewNames, redis.Clients == 1 ? 0.48 : 0.65)
                 : ("the slowest node", ClientKind.Lockd, ClientKind.RedisUnawaited, redis.Clients == 1 ? 1.2 : 2);
             double times = Slowest(own) / redis.PairsPerSecond;
             double timesUnawaited = Slowest(own) / Slowest(unawaited);

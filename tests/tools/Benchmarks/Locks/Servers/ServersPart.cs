@@ -32,7 +32,7 @@ internal static class ServersPart
         List<ClientTarget> targets = [];
         foreach (NodeDefinition node in cluster.Nodes)
         {
-            await UntilGrantingAsync(node, cluster.Nodes.Count);
+            await UntilGrantingAsync(node.LockdSocket, LocalCluster.UserSpaceSpace, cluster.Nodes.Count);
             targets.Add(new ClientTarget($"lockd on {node.Name}", ClientKind.Lockd, node.LockdSocket));
         }
 
@@ -75,7 +75,7 @@ internal static class ServersPart
         .Select(same => same.OrderBy(row => row.PairsPerSecond).ElementAt(same.Count() / 2))
         .OrderBy(row => row.Clients);
 
-    public static async Task UntilGrantingAsync(NodeDefinition node, int members)
+    public static async Task UntilGrantingAsync(string socket, string space, int members)
     {
         long began = Stopwatch.GetTimestamp();
         string problem = "";
@@ -83,7 +83,7 @@ internal static class ServersPart
         {
             try
             {
-                await using LockdClient client = await LockdClient.ConnectAsync(node.LockdSocket, LocalCluster.UserSpaceSpace);
+                await using LockdClient client = await LockdClient.ConnectAsync(socket, space);
                 LockSpaceStatus status = await client.GetStatusAsync();
                 if (status.State == LockSpaceState.Granting && status.Members == members)
                 {
@@ -100,6 +100,6 @@ internal static class ServersPart
             await Task.Delay(100);
         }
 
-        throw new TimeoutException($"the lockd of {node.Name} did not grant within a minute: {problem}");
+        throw new TimeoutException($"the lockd of {socket} did not grant within a minute: {problem}");
     }
 }

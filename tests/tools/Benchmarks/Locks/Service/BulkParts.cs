@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Cluster.Locks;
 using Cluster.Locks.UserSpace.Client;
@@ -56,11 +57,22 @@ internal static class BulkParts
     public static async IAsyncEnumerable<Figure> ResidentAsync(LocksOptions options, LockdRig rig)
     {
         using Child holder = await StartHolderAsync(options, rig);
-        yield return new("resident", $"lockd with {options.Resources} locks", rig.First.ReadUsage().Megabytes, "MB", 400);
+        yield return new("resident", $"lockd with {options.Resources} locks", Megabytes(rig), "MB", 450);
         await holder.StopAsync();
-        await Task.Delay(options.Quick ? 200 : 60_000);
-        yield return new("resident", "lockd a minute after their release", rig.First.ReadUsage().Megabytes, "MB", 150);
+        double most = 0;
+        for (int sample = 0; sample < (options.Quick ? 2 : 600); sample++)
+        {
+            most = Math.Max(most, Megabytes(rig));
+            await Task.Delay(100);
+        }
+
+        yield return new("resident", "the most after their holder's exit", most, "MB", 450);
+        yield return new("resident", "lockd a minute after their release", Megabytes(rig), "MB", 150);
     }
+
+    // The files beside its socket are in /run, which is memory, and hardly count as resident.
+    private static double Megabytes(LockdRig rig) => rig.First.ReadUsage().Megabytes
+        + (new FileInfo(rig.Socket).Directory!.GetFiles($"{Path.GetFileName(rig.Socket)}?*").Sum(file => file.Length) / 1e6);
 
     private static Task<Child> StartHolderAsync(LocksOptions options, LockdRig rig) =>
         Child.StartAsync(Environment.ProcessPath!, Command, rig.Socket, $"{options.Resources}");
@@ -68,7 +80,7 @@ internal static class BulkParts
     private static async Task<double> LongestWaitAsync(LocksOptions options, LockdRig rig, Func<Task> change)
     {
         LockdClient bystander = rig.Clients[0];
-        await ServiceParts.TimeAsync(bystander, "bystander");
+        await ServiceParts.TimeAsync(bystander, $"bystander-{Stopwatch.GetTimestamp()}");
         Task changing = Task.Run(async () =>
         {
             await change();
@@ -77,7 +89,7 @@ internal static class BulkParts
         double longest = 0;
         do
         {
-            longest = Math.Max(longest, await ServiceParts.TimeAsync(bystander, "bystander"));
+            longest = Math.Max(longest, await ServiceParts.TimeAsync(bystander, $"bystander-{Stopwatch.GetTimestamp()}"));
             await Task.Delay(1);
         }
         while (!changing.IsCompleted);

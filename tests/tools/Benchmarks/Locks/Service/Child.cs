@@ -31,6 +31,11 @@ internal sealed class Child : IDisposable
         _process.BeginErrorReadLine();
     }
 
+    public int Id => _process.Id;
+
+    /// <summary>Its processor time so far, which is more exact than the kernel's count of ticks.</summary>
+    public double CpuMicroseconds => NativeMethods.ProcessCpuNanoseconds(Id) / 1e3;
+
     public static async Task<Child> StartAsync(params string[] line)
     {
         Child child = new(line);

@@ -6,7 +6,7 @@ namespace Cluster.Benchmarks.Locks.Service;
 /// <summary>One measured value, with its budget if it has one.</summary>
 internal sealed record Figure(string Part, string What, double Value, string Unit, double? AtMost = null, double? AtLeast = null)
 {
-    public string ToText() => Inv($"{Part,-9} {What,-68} {Value,10:0.##} {Unit}\n");
+    public string ToText() => Inv($"{Part,-12} {What,-68} {Value,10:0.###} {Unit}\n");
 
     public Verdict? Judge() => (AtMost ?? AtLeast) is { } budget
         ? new Verdict(

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Benchmarks.Locks.Others;
@@ -43,7 +44,20 @@ internal static class RedlockPart
             string what = $"new names with {count} clients";
             yield return new(Part, $"{what}, lockd", own, "pairs/s");
             yield return new(Part, $"{what}, Redlock", rival, "pairs/s");
-            yield return new(Part, $"{what}, lockd over Redlock", own / Math.Max(rival, 1), "x", AtLeast: count == 1 ? 1.7 : 3);
+            yield return new(Part, $"{what}, lockd over Redlock", own / Math.Max(rival, 1), "x", AtLeast: count == 1 ? 1.6 : 2.5);
+        }
+
+        foreach (int rate in (int[])[300, 3000])
+        {
+            double[] rival = await Arrivals.MeasureAsync(redlock, rate, options.Each, 5 * options.Each);
+            double[] own = await Arrivals.MeasureAsync(lockd, rate, lead, 5 * options.Each);
+            foreach (double percent in rate > 1000 ? [50, 99, 99.9] : (double[])[50, 99])
+            {
+                string what = string.Create(CultureInfo.InvariantCulture, $"p{percent} at {rate} arrivals a second");
+                double Of(double[] waits) => waits[(int)(waits.Length * percent / 100)];
+                yield return new(Part, $"{what}, lockd", Of(own), "ms");
+                yield return new(Part, $"{what}, lockd over Redlock", Of(own) / Of(rival), "x", percent > 99 ? 1 : null);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Cluster.Benchmarks.Locks.Counts;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
@@ -12,6 +13,11 @@ internal static class ServiceParts
 {
     private static readonly (string Name, Func<LocksOptions, LockdRig, IAsyncEnumerable<Figure>> Run)[] s_parts =
     [
+        ("paired", PairedPart.NewNamesAsync),
+        ("instructions", InstructionsPart.RunAsync),
+        ("remaster", PairedPart.RemasteringAsync),
+        ("killed", FailureParts.KilledAsync),
+        (FailureParts.Silent, FailureParts.SilentAsync),
         ("redlock", RedlockPart.RunAsync),
         ("contended", ContendedPart.RunAsync),
         ("pause", IdleParts.PauseAsync),
@@ -27,12 +33,14 @@ internal static class ServiceParts
     {
         foreach (var part in s_parts.Where(each => options.Has(each.Name)))
         {
+            bool fences = part.Name == FailureParts.Silent;
             LocalClusterOptions nodes = new()
             {
                 Folder = Directory.CreateDirectory(Path.Combine(parent, part.Name)).FullName,
                 WithLockd = false,
-                WithFenceDevices = false,
-                BmcTrouble = BmcTrouble.Unreachable,
+                WithFenceDevices = fences,
+                BmcTrouble = fences ? default : BmcTrouble.Unreachable,
+                OnDown = "off",
             };
             await using LocalCluster cluster = await LocalCluster.StartAsync(nodes, CancellationToken.None);
             await using LockdRig rig = new(cluster);
