@@ -108,7 +108,8 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
     /// </summary>
     public MemberId Answer(ResourceName resource, MemberId asker)
     {
-        if (!view.IsRecovered && (Share.PlaceOf(resource) is not (>= 0 and int place) || Share.At(place).ToldIn != view.Generation))
+        if (!view.IsRecovered
+            && (Share.PlaceOf(resource) is not (>= 0 and int place) || Share.At(place).ToldIn != view.Generation))
         {
             BeforeChange?.Invoke(resource);
             Share.Exchange(new(resource, asker, view.Generation));

@@ -62,7 +62,8 @@ internal static class HoldingCodec
         {
             if (tag == ((HoldingField << 3) | Delimited))
             {
-                return fields.TryRead(out ReadOnlySpan<byte> body) && fields.IsAtEnd && sequence > 0 && ReadLocks(body) is { } locks
+                return fields.TryRead(out ReadOnlySpan<byte> body) && fields.IsAtEnd && sequence > 0
+                    && ReadLocks(body) is { } locks
                     ? new LockMessage(new Generation(generation), sequence, acknowledged, new LockMessageBody.Holding(locks))
                     : null;
             }

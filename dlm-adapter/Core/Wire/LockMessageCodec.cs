@@ -22,7 +22,7 @@ public static class LockMessageCodec
         return bytes;
     }
 
-    /// <summary>Any message, by way of the objects that Protocol Buffers has for its fields; only locks at rest have none.</summary>
+    /// <summary>Any message, by way of the objects that Protocol Buffers has for its fields. Locks at rest have none.</summary>
     internal static byte[] EncodeByFields(LockMessage message)
     {
         if (message.Body is LockMessageBody.Holding holding && HoldingCodec.TryEncode(message, holding.AsSpan()) is { } batch)

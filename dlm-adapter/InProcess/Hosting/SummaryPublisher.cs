@@ -3,7 +3,7 @@ using Cluster.Threading;
 
 namespace Cluster.Locks.Hosting;
 
-/// <summary>Carries a member's lock summaries to its daemon, one at a time. Requests that come meanwhile share the next.</summary>
+/// <summary>Carries a member's lock summaries to its daemon, one at a time. Later requests share the next.</summary>
 /// <param name="host">The member.</param>
 /// <param name="isWanted">Whether the group is to have a summary now.</param>
 internal sealed class SummaryPublisher(LockSpaceHost host, Func<bool> isWanted)

@@ -82,7 +82,7 @@ internal static partial class NativeMethods
             ? (time.Seconds * 1_000_000_000) + time.Nanoseconds
             : throw new InvalidOperationException($"process {process} has ended");
 
-    /// <summary>Sleeps until a <see cref="System.Diagnostics.Stopwatch"/> timestamp. .NET sleeps only whole milliseconds.</summary>
+    /// <summary>Sleeps until a <see cref="System.Diagnostics.Stopwatch"/> timestamp, to less than a millisecond.</summary>
     public static void SleepUntil(long timestamp)
     {
         TimeSpec until = new() { Seconds = timestamp / 1_000_000_000, Nanoseconds = timestamp % 1_000_000_000 };

@@ -41,8 +41,8 @@ internal static class PairedPart
         }
 
         // From the end of one turn to the end of the next, so that the work of timers counts too.
-        foreach (Figure figure in Compare(
-            "paired", "a new name", sides, [.. costs.Select(each => (each[^1] - each[0]) / (Math.Max(each.Count - 1, 1) * Burst))]))
+        List<double> means = [.. costs.Select(each => (each[^1] - each[0]) / (Math.Max(each.Count - 1, 1) * Burst))];
+        foreach (Figure figure in Compare("paired", "a new name", sides, means))
         {
             yield return figure;
         }

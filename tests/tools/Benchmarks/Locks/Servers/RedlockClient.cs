@@ -46,7 +46,8 @@ internal sealed class RedlockClient : ILockClient
 
         _request =
         [
-            .. RedisLocks.Command("EVALSHA", script, "1", key, name), .. RedisLocks.Command("SET", key, name, "NX", "PX", "30000"),
+            .. RedisLocks.Command("EVALSHA", script, "1", key, name),
+            .. RedisLocks.Command("SET", key, name, "NX", "PX", "30000"),
         ];
         _deletedAt = Array.IndexOf(_request, (byte)'#');
         _setAt = Array.IndexOf(_request, (byte)'#', _deletedAt + Digits);

@@ -4,7 +4,7 @@ using Cluster.Benchmarks.Locks.Servers;
 
 namespace Cluster.Benchmarks.Locks.Service;
 
-/// <summary>Requests that arrive at random at a fixed rate. A wait counts from the arrival, so a pause delays all behind it.</summary>
+/// <summary>Requests that arrive at random at a fixed rate. A wait counts from the arrival, so a pause counts often.</summary>
 internal static class Arrivals
 {
     private const int Clients = 8;

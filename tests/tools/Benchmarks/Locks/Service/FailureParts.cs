@@ -63,7 +63,8 @@ internal static class FailureParts
         {
             double late = 100.0 * each.Count(wait => wait > LateMs) / each.Length;
             yield return new(Silent, $"a follower hangs: new names that wait over {LateMs} ms, {name}", late, "%");
-            yield return new(Silent, $"their longest wait, {name}", each.Max(), "ms", rig == aside ? s_budget.TotalMilliseconds : null);
+            double? budget = rig == aside ? s_budget.TotalMilliseconds : null;
+            yield return new(Silent, $"their longest wait, {name}", each.Max(), "ms", budget);
         }
     }
 
