@@ -25,11 +25,7 @@ public sealed partial class LockSpaceCore
     internal void ConfirmSummary(MonotonicTime now)
     {
         Enter(now);
-        ulong[] kept = Summary!.Confirm();
-        if (_view.IsServing)
-        {
-            _sender.AskAgain(kept);
-        }
+        _sender.AskAgain(Summary!.Confirm());
     }
 
     /// <summary>The group has gone on without this member. Its users keep their locks, but it answers nothing more.</summary>

@@ -169,6 +169,7 @@ internal sealed class ResourceMaster(
         }
 
         table.AddResource(resource);
+        _isSifted &= view.IsRecovered; // Another member's request may have overtaken the directory's answer.
         DrainTable();
         return true;
     }

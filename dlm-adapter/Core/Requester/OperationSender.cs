@@ -169,12 +169,13 @@ internal sealed class OperationSender(
         _lettingGo = false;
     }
 
-    /// <summary>Repeats requests that went to a member that is not their master.</summary>
+    /// <summary>Repeats requests that went to a member that is not their master, or that waited for a summary.</summary>
     public void AskAgain(ulong[] refused)
     {
         foreach (ulong number in refused)
         {
-            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && !local.Route.Waiting.Contains(number))
+            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && MaySend(local)
+                && !local.Route.Waiting.Contains(number))
             {
                 Ask(local);
             }

@@ -74,6 +74,49 @@ public sealed class ContinuityTests
     }
 
     [Fact]
+    public void A_request_that_overtakes_the_directory_is_served_during_the_recovery()
+    {
+        Begin(1, 2, 3);
+        HoldMany(1);
+        string name = _space.NameFor(3);
+        _space.StartAll(2);
+        _space.DeliverAll();
+        LockId[] asked = [_space.Request(1, name, LockMode.PR), _space.Request(2, name, LockMode.PR)];
+
+        _space.DeliverAllBefore(sent => sent is (3, 1, LockMessageBody.MasterIs));
+        Assert.Contains(_space.Sent, sent => sent is (2, 1, LockMessageBody.Request));
+        _space.DeliverAll();
+        _space.Do(1, core => core.SetLease(_space.Now, _space.Now));
+        _space.DeliverAll();
+
+        Assert.True(asked.All(_space.IsGranted) && _space[1].State == LockSpaceState.Recovering);
+    }
+
+    [Fact]
+    public void A_request_that_waited_for_a_summary_is_served_during_the_recovery()
+    {
+        Begin(1, 2);
+        HoldMany(1);
+        _space[2].KeepSummary(file: null);
+        Publish();
+        Publish();
+        _space.StartAll(2);
+        LockId asked = Ask(2, "new", LockMode.EX);
+        Assert.False(_space.IsGranted(asked));
+
+        Publish();
+
+        Assert.True(_space.IsGranted(asked) && _space[2].State == LockSpaceState.Recovering);
+
+        void Publish()
+        {
+            Assert.NotNull(_space[2].NextSummary(isWanted: true, _space.Now));
+            _space.Do(2, core => core.ConfirmSummary(_space.Now));
+            _space.DeliverAll();
+        }
+    }
+
+    [Fact]
     public void A_name_whose_claim_is_outstanding_is_not_new()
     {
         Begin(1, 2, 3);
