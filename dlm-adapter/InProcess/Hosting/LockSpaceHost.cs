@@ -44,7 +44,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         if (options.Summaries is { } summaries)
         {
             Core.KeepSummary(summaries.Create(LockSummary.StampOf(group.Id, network.KeyFingerprint)));
-            _publisher = new SummaryPublisher(this, () => options.PublishesAlways || (_duties!.IsMaintained && MayBeSetAside));
+            _publisher = new SummaryPublisher(this, () => MayBeSetAside && (options.PublishesAlways || _duties!.IsMaintained));
         }
 
         Users = new UserLocks(Core, new HostCounters([.. LockWaitTimes.BoundsMs])) { KeepsOrphans = options.KeepsOrphans };

@@ -2,6 +2,7 @@ using Cluster.Client;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Locks.UserSpace.Server;
 
 namespace Cluster.Locks.UserSpace.Tests;
 
@@ -160,6 +161,23 @@ public sealed class HolderTests
         }
 
         await Eventually.Holds(() => node.Lockd.Hosts.Count(host => host.MayBeSetAside) == 2, "its return");
+    }
+
+    [Theory]
+    [InlineData(LateHolder.Wait, true, true)]
+    [InlineData(LateHolder.Kill, true, false)]
+    [InlineData(LateHolder.Fence, true, false)]
+    [InlineData(LateHolder.Wait, false, false)]
+    public void Only_set_aside_without_killing_gives_up_a_session(LateHolder late, bool isSet, bool givesUp)
+    {
+        LockdSettings settings = new()
+        {
+            ClientSocket = "",
+            Listen = new(0, 0),
+            Overrides = [new("s") { SetsAside = isSet, LateHolder = late }],
+        };
+
+        Assert.Equal(givesUp, LockSpaceRules.Of(settings, "s").GivesUpSessions);
     }
 
     [Fact]

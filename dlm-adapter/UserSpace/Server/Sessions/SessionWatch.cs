@@ -71,8 +71,9 @@ internal sealed class SessionWatch(
             reportKept($"process {late.Process.Id} keeps locks {what} in lock space {late.Space.Name}");
         }
 
-        // A lockd that is set aside in one lock space restarts in all, which must cost no client its session (L5).
-        bool allSurvive = Array.TrueForAll(open, each => each.SurvivesRestart || each.IsEnded || each.IsInDoubt);
+        // A lockd that is set aside in one lock space restarts in all, which must cost no client its session unasked (L5).
+        bool allSurvive = Array.TrueForAll(
+            open, each => each.SurvivesRestart || each.IsEnded || each.IsInDoubt || each.Served.Settings.GivesUpSessions);
         foreach (ServedSpace space in spaces)
         {
             space.Host.MayBeSetAside = allSurvive;

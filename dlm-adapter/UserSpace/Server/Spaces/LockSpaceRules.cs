@@ -15,6 +15,10 @@ internal sealed record LockSpaceRules(
     bool MovesTrees = true,
     bool SetsAside = false)
 {
+    /// <summary>The operator has chosen set-aside over the sessions that can't replay, whose end gets nothing killed.</summary>
+    public bool GivesUpSessions =>
+        this is { SetsAside: true, RequiredEvidence: > Evidence.LeaseExpired, Holders.Action: LateHolder.Wait };
+
     /// <summary>Applies the overrides that match, in their order.</summary>
     public static LockSpaceRules Of(LockdSettings settings, string space) => settings.Overrides
         .Where(each => SpaceNames.Matches(each.Pattern, space))
