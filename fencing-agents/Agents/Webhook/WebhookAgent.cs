@@ -74,7 +74,7 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
         HttpFailure? before = null;
         while (true)
         {
-            before = trouble ?? before;
+            before = ordered ? trouble : trouble ?? before;
             try
             {
                 trouble = ordered ? null : await OrderAsync(call, word, id).ConfigureAwait(false);
@@ -103,7 +103,7 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
             {
                 trouble ??= error;
             }
-            catch (HttpFailure error) when (!ordered && before is not null && error.Failure == FenceFailure.TimedOut)
+            catch (HttpFailure error) when (before is not null && error.Failure == FenceFailure.TimedOut)
             {
                 // The last try was cut short by the deadline; the ones before tell why there had to be so many.
                 return Failed(before, request, wanted, last, ordered);

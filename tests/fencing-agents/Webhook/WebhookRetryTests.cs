@@ -54,6 +54,28 @@ public sealed class WebhookRetryTests
     }
 
     [Fact]
+    public async Task A_status_that_the_deadline_cuts_off_does_not_hide_the_refusal_before_it()
+    {
+        await using var hook = await HookService.StartAsync();
+        int looks = 0;
+        hook.Instead = async (request, http) =>
+        {
+            bool isStatus = (string?)request["action"] == "status";
+            if (isStatus && ++looks > 1)
+            {
+                await Task.Delay(Timeout.Infinite, http.RequestAborted);
+            }
+
+            http.Response.StatusCode = isStatus ? 503 : 200;
+            return isStatus;
+        };
+
+        var result = await hook.RunAsync(FenceAction.Off, Fencing.Tests.ShortDeadline.Seconds);
+
+        Assert.Contains("503", result.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_wait_past_the_deadline_fails_at_once()
     {
         await using var hook = await HookService.StartAsync();
