@@ -12,6 +12,7 @@ updates:
     ignore:
       # Updated by hand: see Directory.Packages.props.
       - dependency-name: DotNext.Net.Cluster
+      - dependency-name: JsonSchema.Net
 
   - package-ecosystem: npm
     directory: /.ci

@@ -13,7 +13,7 @@ FROM ${SDK} AS build
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev
 WORKDIR /source
 COPY . .
-RUN packaging/programs.sh /programs clusterd lockd clusterctl clusterd-plugins
+RUN packaging/programs.sh /programs clusterd lockd clusterctl clusterctl-lock clusterd-plugins
 
 FROM ${RUNTIME}
 COPY --from=build /programs /usr/local/bin

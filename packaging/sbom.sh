@@ -47,7 +47,7 @@ describe() {
   # With the options of programs.sh, but not in its folder: it may have taken the programs from CLUSTER_PROGRAMS.
   quietly dotnet restore "../$project.csproj" -p:RuntimeIdentifier="$runtime" "${options[@]}" --artifacts-path "$work" \
     --no-dependencies -nodeReuse:false
-  quietly dotnet tool run dotnet-CycloneDX "../$project.csproj" --disable-package-restore --framework net10.0 \
+  quietly dotnet tool run dotnet-CycloneDX "../$project.csproj" --disable-package-restore --framework net11.0 \
     --runtime "$runtime" --base-intermediate-output-path "$work" --spec-version 1.6 --output "$work" --filename bom.json
   jq -n --arg name "$name" --arg kind "$kind" --arg hash "$(sha256sum <"$1" | cut -c -64)" --slurpfile bom "$work/bom.json" \
     --slurpfile assets "$work/obj/$(basename "$project")/project.assets.json" \

@@ -28,7 +28,7 @@ jobs:
     timeout-minutes: 60
     container:
       # Debian 12 with git, ICU for the SDK, and Node.js for the style checks.
-      image: node:22-bookworm
+      image: node:26-bookworm
       # Tests create namespaces and mounts, and wait for orphaned processes to be reaped.
       options: --privileged --init
       # The checkout belongs to the runner's user, and the steps run as root.

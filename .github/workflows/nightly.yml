@@ -41,7 +41,7 @@ jobs:
     timeout-minutes: 75
     # As in ci.yml, which gives the reasons.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       env:
         GIT_CONFIG_COUNT: 1
@@ -67,7 +67,7 @@ jobs:
     timeout-minutes: 120
     # As in ci.yml, which gives the reasons.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       env:
         GIT_CONFIG_COUNT: 1
@@ -88,7 +88,7 @@ jobs:
     timeout-minutes: 45
     # The counts include OpenSSL and libc, so the budgets are for Debian 12.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       env:
         GIT_CONFIG_COUNT: 1

@@ -23,7 +23,7 @@ public static class AnswerJson
 
     /// <summary>The tolerant form of a type of <see cref="ApiJson"/>; any other type as it is.</summary>
     public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T> type) =>
-        type.Options == ApiJson.Default.Options ? (JsonTypeInfo<T>)s_options.Value.GetTypeInfo(typeof(T)) : type;
+        type.Options == ApiJson.Default.Options ? s_options.Value.GetTypeInfo<T>() : type;
 
     internal static bool Owns(JsonSerializerOptions options) => options.Converters is [Mark];
 

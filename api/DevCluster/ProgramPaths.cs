@@ -3,7 +3,7 @@ namespace Cluster.Tests.DevCluster;
 /// <summary>Finds the programs that nodes run: beside this one if it is installed, else in their projects' output.</summary>
 public static class ProgramPaths
 {
-    private const string Framework = "net10.0";
+    private const string Framework = "net11.0";
 
     /// <summary>Debug or Release: the configuration of a development build.</summary>
     public static string Configuration { get; } =

@@ -35,10 +35,10 @@ dependencies() {
 pack() {
   local id=$1 description=$2 base=$3 tree=$work/$1 folder name
   shift 3
-  mkdir -p "$tree/content/lib/net10.0"
+  mkdir -p "$tree/content/lib/net11.0"
   for folder in "$@"; do
     name=$(basename "$folder"/*.csproj .csproj)
-    cp "$built/bin/$name/release/$name".{dll,xml,pdb} "$tree/content/lib/net10.0/"
+    cp "$built/bin/$name/release/$name".{dll,xml,pdb} "$tree/content/lib/net11.0/"
   done
   cp LICENSE packaging/nuget/README.md "$tree/content/"
   cat >"$tree/package.nuspec" <<TEXT
@@ -53,7 +53,7 @@ pack() {
     <readme>README.md</readme>
     <tags>cluster fencing quorum distributed lock linux</tags>
     <dependencies>
-      <group targetFramework="net10.0">
+      <group targetFramework="net11.0">
         ${base:+<dependency id=\"$base\" version=\"[$version]\" />}
         $(dependencies "$@")
       </group>
@@ -67,7 +67,7 @@ TEXT
   cat >"$tree/$id.csproj" <<'TEXT'
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <NuspecFile>package.nuspec</NuspecFile>
     <NoBuild>true</NoBuild>
     <IncludeBuildOutput>false</IncludeBuildOutput>

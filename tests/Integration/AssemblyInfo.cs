@@ -1,3 +1,3 @@
 // Each test starts whole clusters; one at a time in a process. The runner starts a process for each class.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
 [assembly: Tier(Tier.Default)]

@@ -33,7 +33,7 @@ public class DisasterTests
         }
 
         string folder = Path.Combine(survivor.Folder, "data");
-        JsonElement told = JsonDocument.Parse(await RunningCluster.CtlAsync(survivor, "recover", folder, "--check", "--json")).RootElement[0];
+        JsonElement told = JsonElement.Parse(await RunningCluster.CtlAsync(survivor, "recover", folder, "--check", "--json"))[0];
         Assert.Equal((Name, "n1"), (told.GetProperty("cluster").GetString(), told.GetProperty("name").GetString()));
         Assert.Equal(2, (await RunningCluster.TryCtlAsync(survivor, "recover", folder, "--who", "ann", "--yes", "other")).ExitCode);
         await RunningCluster.CtlAsync(survivor, "recover", folder, "--who", "ann", "--yes", Name);

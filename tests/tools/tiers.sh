@@ -30,7 +30,7 @@ install_for() {
   need openipmi ipmitool fence-agents cluster-glue redfishtool prometheus prometheus-alertmanager procps postgresql-15 \
     iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client python3 mypy \
     pcs pacemaker-cli-utils resource-agents psmisc e2fsprogs btrfs-progs systemd
-  command -v npm >/dev/null || need nodejs npm
+  need_conda node nodejs=26
   need_conda helm kubernetes-helm=4
   need_conda actionlint actionlint
   need_conda ruff ruff
@@ -178,9 +178,9 @@ run_tests() {
   [[ $tier != shipped && $tier != full ]] || phase packages use_packages
   [[ $tier != full || ${part:-${1:-arm64}} != *[Aa]rm64* ]] || phase arm64-packages use_arm64_packages
   for project in "${projects[@]}"; do
-    programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")
+    programs+=("$(dirname "$project")/bin/$configuration/net11.0/$(basename "$project" .csproj)")
   done
-  exec "${runner_wrapper[@]}" "tests/tools/Runner/bin/$configuration/net10.0/cluster-test" "${runner_options[@]}" \
+  exec "${runner_wrapper[@]}" "tests/tools/Runner/bin/$configuration/net11.0/cluster-test" "${runner_options[@]}" \
     --results "artifacts/tests/$tier${part:+-$part}.tsv" "$tests" "${1:-}" "${programs[@]}"
 }
 

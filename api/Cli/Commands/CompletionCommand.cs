@@ -14,7 +14,7 @@ internal sealed class CompletionCommand(CliConsole console)
             "completion", "Print a shell completion script for commands, options and node names. For bash: source <(clusterctl completion bash)") { shell };
         command.SetAction(async (result, _) =>
         {
-            await console.Out.WriteAsync(ShellScripts.Of(result.GetRequiredValue(shell))).ConfigureAwait(false);
+            console.Out.Write(ShellScripts.Of(result.GetRequiredValue(shell)));
             return ExitCode.Ok;
         });
         return command;

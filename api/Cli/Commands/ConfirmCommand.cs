@@ -62,11 +62,11 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
             ApiJson.Default.NodeDocument,
             null,
             cancellation).ConfigureAwait(false);
-        await console.Out.WriteLineAsync(result.GetValue(common.Json)
+        console.Out.WriteLine(result.GetValue(common.Json)
             ? text
             : seen.State == NodeState.Fenced && node.ConfirmedBy == seen.ConfirmedBy && node.ChangedAt == seen.ChangedAt
             ? $"{node.Name} is already fenced (evidence: {Output.Words.Of(node.Evidence)}); nothing was changed."
-            : $"Recorded: {node.Name} is stopped, confirmed by {node.ConfirmedBy ?? body.Who}. Recovery continues.").ConfigureAwait(false);
+            : $"Recorded: {node.Name} is stopped, confirmed by {node.ConfirmedBy ?? body.Who}. Recovery continues.");
         return ExitCode.Ok;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class DoctorCommand(CommonOptions common, CliConsole console)
 
         if (result.GetValue(common.Json))
         {
-            await console.Out.WriteLineAsync(JsonSerializer.Serialize(document, DoctorJson.Default.DoctorDocument)).ConfigureAwait(false);
+            console.Out.WriteLine(JsonSerializer.Serialize(document, DoctorJson.Default.DoctorDocument));
         }
         else if (examination.Cluster.IsLarge() && !result.GetValue(_all))
         {

@@ -53,7 +53,7 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
         string words = result.GetValue(_resource) is { } name && done is { Ended: > 0, Missing: null }
             ? $"Sessions that have lost '{name}': {done.Ended}. A lock passes on when the process releases it or exits."
             : Describe(done, space);
-        await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : words).ConfigureAwait(false);
+        console.Out.WriteLine(result.GetValue(common.Json) ? text : words);
         return done is { Ended: > 0, Missing: null } ? ExitCode.Ok : ExitCode.Refused;
     }
 

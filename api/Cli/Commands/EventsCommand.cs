@@ -97,12 +97,12 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
                     using JsonDocument document = JsonDocument.Parse(message.Data);
                     if (message.EventType == "reset")
                     {
-                        await console.Error.WriteLineAsync(
-                            $"Events up to {document.RootElement.GetProperty("trimmedThrough").GetString()} are no longer retained; resuming after {after}.").ConfigureAwait(false);
+                        console.Error.WriteLine(
+                            $"Events up to {document.RootElement.GetProperty("trimmedThrough").GetString()} are no longer retained; resuming after {after}.");
                     }
                     else if (message.EventType == "behind")
                     {
-                        await console.Error.WriteLineAsync($"Events arrived faster than they were read; resuming after {after}.").ConfigureAwait(false);
+                        console.Error.WriteLine($"Events arrived faster than they were read; resuming after {after}.");
                     }
                     else
                     {
@@ -112,7 +112,7 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
             }
             catch (Exception error) when (connected && error is CliException { Code: ExitCode.Unreachable } or IOException or HttpRequestException)
             {
-                await console.Error.WriteLineAsync("The event stream was interrupted; reconnecting.").ConfigureAwait(false);
+                console.Error.WriteLine("The event stream was interrupted; reconnecting.");
             }
 
             await Task.Delay(Pause, cancellation).ConfigureAwait(false);

@@ -133,15 +133,15 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
         bool json = result.GetValue(common.Json);
         if (!result.GetValue(_wait) && operation.Phase != FenceOperationPhase.Closed)
         {
-            await console.Out.WriteLineAsync(json
+            console.Out.WriteLine(json
                 ? text
-                : $"Fence operation {operation.Id} for {operation.Node} is open: {operation.Url}. 'clusterctl status' shows its progress.").ConfigureAwait(false);
+                : $"Fence operation {operation.Id} for {operation.Node} is open: {operation.Url}. 'clusterctl status' shows its progress.");
             return ExitCode.Ok;
         }
 
         (operation, text) = await new OperationWait(api, console.Error) { IsEnoughAtTimeout = IsFenced }
             .EndAsync(operation, text, _timeout.Read(result), cancellation).ConfigureAwait(false);
-        await console.Out.WriteLineAsync(json ? text : $"{operation.Node}: {operation.Result ?? "fenced, and not powered on yet"} (evidence: {Words.Of(operation.Evidence)})").ConfigureAwait(false);
+        console.Out.WriteLine(json ? text : $"{operation.Node}: {operation.Result ?? "fenced, and not powered on yet"} (evidence: {Words.Of(operation.Evidence)})");
 
         // While a reboot is asked for, a node can join only from a new boot, as after its watchdog has reset it.
         bool hasRebooted = operation is { Result: "superseded", Kind: FenceKind.Reboot }

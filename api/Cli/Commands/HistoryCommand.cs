@@ -68,18 +68,18 @@ internal sealed class HistoryCommand(CommonOptions common, CliConsole console)
         bool json = result.GetValue(common.Json);
         foreach (HistoryEntry entry in found.Entries)
         {
-            await console.Out.WriteLineAsync(json ? entry.Document.GetRawText() : Line(entry)).ConfigureAwait(false);
+            console.Out.WriteLine(json ? entry.Document.GetRawText() : Line(entry));
         }
 
         if (!json && (found.Entries.Count == 0 || found.HasMore))
         {
-            await console.Out.WriteLineAsync(
-                found.Entries.Count == 0 ? "No matching entries are retained." : $"There may be older ones: --limit {2L * limit} shows more.").ConfigureAwait(false);
+            console.Out.WriteLine(
+                found.Entries.Count == 0 ? "No matching entries are retained." : $"There may be older ones: --limit {2L * limit} shows more.");
         }
 
         if (found.ArchiveTrouble is { } trouble)
         {
-            await console.Error.WriteLineAsync($"The archive is unavailable, so this shows only what the cluster retains: {trouble}.").ConfigureAwait(false);
+            console.Error.WriteLine($"The archive is unavailable, so this shows only what the cluster retains: {trouble}.");
         }
 
         return ExitCode.Ok;

@@ -42,13 +42,13 @@ internal sealed class HistoryVerifyCommand(CommonOptions common, CliConsole cons
                 after = $"&after={next}";
                 if (console.Interactive && page % PagesBetweenWords == 0)
                 {
-                    await console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"verified so far: row {found.CheckedThrough} of {found.LastRow}")).ConfigureAwait(false);
+                    console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"verified so far: row {found.CheckedThrough} of {found.LastRow}"));
                 }
 
                 continue;
             }
 
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : Words(found, first.Value, accept.Length > 0)).ConfigureAwait(false);
+            console.Out.WriteLine(result.GetValue(common.Json) ? text : Words(found, first.Value, accept.Length > 0));
             return found.Bad is null ? ExitCode.Ok : ExitCode.Refused;
         }
     }

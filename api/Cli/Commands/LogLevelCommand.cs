@@ -38,7 +38,7 @@ internal sealed class LogLevelCommand(CommonOptions common, CliConsole console)
                     ApiJson.Default.LogLevelDocument,
                     cancellation).ConfigureAwait(false)
                 : await api.GetAsync(Path, ApiJson.Default.LogLevelDocument, cancellation).ConfigureAwait(false);
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : Sentence(document)).ConfigureAwait(false);
+            console.Out.WriteLine(result.GetValue(common.Json) ? text : Sentence(document));
             return ExitCode.Ok;
         });
         return command;

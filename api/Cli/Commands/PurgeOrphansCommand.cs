@@ -46,14 +46,14 @@ internal sealed class PurgeOrphansCommand(CommonOptions common, CliConsole conso
             $"/v1/locks/{Uri.EscapeDataString(result.GetValue(_space)!)}/orphans?{query}", ApiJson.Default.LockPurgeDocument, cancellation).ConfigureAwait(false);
         if (result.GetValue(common.Json))
         {
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+            console.Out.WriteLine(text);
         }
         else
         {
-            await console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{done.Purged} orphans released")).ConfigureAwait(false);
+            console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{done.Purged} orphans released"));
             foreach (string member in done.Missing ?? [])
             {
-                await console.Out.WriteLineAsync($"No response from the member on {member}").ConfigureAwait(false);
+                console.Out.WriteLine($"No response from the member on {member}");
             }
         }
 

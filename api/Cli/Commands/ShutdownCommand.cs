@@ -51,7 +51,7 @@ internal sealed class ShutdownCommand(CommonOptions common, CliConsole console)
                 outcome = Outcome(await WaitAsync(api, begun.Nodes, limit, cancellation).ConfigureAwait(false));
             }
 
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : outcome).ConfigureAwait(false);
+            console.Out.WriteLine(result.GetValue(common.Json) ? text : outcome);
             return ExitCode.Ok;
         });
         return command;

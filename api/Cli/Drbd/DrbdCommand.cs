@@ -45,8 +45,7 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
             }
 
             using ApiClient api = common.Connect(result, console);
-            await console.Out.WriteLineAsync(await run(api, resource, result, cancellation).ConfigureAwait(false))
-                .ConfigureAwait(false);
+            console.Out.WriteLine(await run(api, resource, result, cancellation).ConfigureAwait(false));
             return ExitCode.Ok;
         });
         return command;
@@ -74,7 +73,7 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
                 throw;
             }
 
-            await console.Error.WriteLineAsync(Words.Safe($"warning: {error.Message}")).ConfigureAwait(false);
+            console.Error.WriteLine(Words.Safe($"warning: {error.Message}"));
         }
 
         return state switch

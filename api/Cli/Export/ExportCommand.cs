@@ -59,12 +59,12 @@ internal sealed class ExportCommand(CommonOptions common, CliConsole console)
 
         foreach (string warning in export.Warnings.Distinct())
         {
-            await console.Error.WriteLineAsync(Words.Safe($"warning: {warning}")).ConfigureAwait(false);
+            console.Error.WriteLine(Words.Safe($"warning: {warning}"));
         }
 
         string text =
             result.GetValue(common.Json) ? export.Root.ToJsonString() : string.Join('\n', ExportFile.Lines(export.Root));
-        await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+        console.Out.WriteLine(text);
         return ExitCode.Ok;
     }
 }

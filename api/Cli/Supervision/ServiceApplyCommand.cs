@@ -63,7 +63,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
             string name = change.Service.Name;
             foreach (string warning in change.Warnings)
             {
-                await console.Error.WriteLineAsync(Words.Safe($"warning: {name}: {warning}")).ConfigureAwait(false);
+                console.Error.WriteLine(Words.Safe($"warning: {name}: {warning}"));
             }
 
             string deed = change.Created ? "created" : "changed";
@@ -83,7 +83,7 @@ internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole conso
         }
 
         string json = $"[{string.Join(',', answers.Select(answer => answer.Text))}]";
-        await console.Out.WriteLineAsync(isJson ? json : Words.Lines(lines)).ConfigureAwait(false);
+        console.Out.WriteLine(isJson ? json : Words.Lines(lines));
         return ExitCode.Ok;
     }
 

@@ -118,7 +118,7 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
                 outcome = ServiceWait.Describe(service);
             }
 
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : outcome).ConfigureAwait(false);
+            console.Out.WriteLine(result.GetValue(common.Json) ? text : outcome);
             return ExitCode.Ok;
         });
         return command;
@@ -136,8 +136,7 @@ internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
             (ServiceRemoval removal, string text) = await api.DeleteAsync(
                 $"{ServiceWait.PathOf(result.GetRequiredValue(name))}?who={by}", ApiJson.Default.ServiceRemoval, cancellation)
                 .ConfigureAwait(false);
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : $"{removal.Name} was removed.")
-                .ConfigureAwait(false);
+            console.Out.WriteLine(result.GetValue(common.Json) ? text : $"{removal.Name} was removed.");
             return ExitCode.Ok;
         });
         return command;

@@ -19,6 +19,8 @@ internal static class OpenApiDescription
 
     public static void Configure(OpenApiOptions options)
     {
+        // Earlier releases served this version, and generated clients depend on it.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         options.AddDocumentTransformer(async (document, context, cancellation) =>
         {
             document.Info = new OpenApiInfo
@@ -129,14 +131,15 @@ internal static class OpenApiDescription
     private static void DescribeAnswers(OpenApiOperation operation, string method, string path)
     {
         string name = operation.OperationId ?? "";
-        if (operation.RequestBody?.Content?.Values.FirstOrDefault() is { } request)
+        if (operation.RequestBody?.Content?.Values.FirstOrDefault() is OpenApiMediaType request)
         {
             request.Example = OperationExamples.Request(name);
         }
 
         foreach (OpenApiResponse response in (operation.Responses ?? []).Values.OfType<OpenApiResponse>())
         {
-            if (response.Content?.TryGetValue("application/json", out OpenApiMediaType? answer) == true)
+            if (response.Content?.TryGetValue("application/json", out IOpenApiMediaType? json) == true
+                && json is OpenApiMediaType answer)
             {
                 answer.Example = OperationExamples.Answer(name);
             }
@@ -168,7 +171,7 @@ internal static class OpenApiDescription
     private static OpenApiResponse Problem(IReadOnlyList<ProblemKind> kinds, OpenApiDocument? document) => new()
     {
         Description = string.Join("; ", kinds.Select(kind => $"{kind.Word}: {kind.Title}")) + ".",
-        Content = new Dictionary<string, OpenApiMediaType>
+        Content = new Dictionary<string, IOpenApiMediaType>
         {
             [ProblemWriter.MediaType] = new OpenApiMediaType
             {

@@ -47,7 +47,7 @@ internal sealed class Presence(IMembershipClient cluster, Func<string, string> a
                 if (error.Message != lastProblem)
                 {
                     lastProblem = error.Message;
-                    await log.WriteLineAsync(Words.Safe($"This node takes no services: {lastProblem}")).ConfigureAwait(false);
+                    log.WriteLine(Words.Safe($"This node takes no services: {lastProblem}"));
                 }
 
                 await Task.Delay(s_second, stop).ConfigureAwait(false);
@@ -66,7 +66,7 @@ internal sealed class Presence(IMembershipClient cluster, Func<string, string> a
             Inspect = answer,
         };
         await using IGroupMembership group = await cluster.JoinGroupAsync(options, stop).ConfigureAwait(false);
-        await log.WriteLineAsync("This node takes services").ConfigureAwait(false);
+        log.WriteLine("This node takes services");
         _group = group;
         try
         {

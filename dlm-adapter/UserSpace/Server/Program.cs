@@ -124,7 +124,7 @@ internal static class Program
             catch (IOException error)
             {
                 // The name server may be late, so this is no usage error, which systemd would not retry.
-                await Console.Error.WriteLineAsync($"lockd can't listen: {error.Message}").ConfigureAwait(false);
+                Console.Error.WriteLine($"lockd can't listen: {error.Message}");
                 return ExitCannotStart;
             }
 
@@ -217,7 +217,7 @@ internal static class Program
                 .ConfigureAwait(false);
             await using (lockd.ConfigureAwait(false))
             {
-                await Console.Out.WriteLineAsync("ready").ConfigureAwait(false);
+                Console.Out.WriteLine("ready");
                 await Console.Out.FlushAsync(CancellationToken.None).ConfigureAwait(false);
                 await Task.WhenAny(signal, lockd.Ended, lockd.Drained).ConfigureAwait(false);
                 if (lockd.IsSetAside && !signal.IsCompleted)

@@ -54,7 +54,7 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
         var made = agent.MakeAsync();
 
         // The contract has whoever wants an agent wait for it. No longer than this, for others may wait behind: the plug-in is dealt with in the background.
-        if (Task.WhenAny(made, Task.Delay(process.Options.MakeLimit)).GetAwaiter().GetResult() != made)
+        if (Task.WaitAny([made], process.Options.MakeLimit) < 0)
         {
             _late = made;
             _ = made.ContinueWith(late => late.Exception, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);

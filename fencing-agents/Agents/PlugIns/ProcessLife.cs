@@ -123,11 +123,11 @@ internal sealed class ProcessLife : IAsyncDisposable
     {
         _isClosing = true;
         _unread.Writer.TryComplete();
-        await Task.WhenAny(Ended, Task.Delay(s_farewell)).ConfigureAwait(false);
+        await Ended.WaitAsync(s_farewell).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!Ended.IsCompleted)
         {
             _process.Kill();
-            await Task.WhenAny(Ended, Task.Delay(s_farewell)).ConfigureAwait(false);
+            await Ended.WaitAsync(s_farewell).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (Ended.IsCompleted)
@@ -140,7 +140,7 @@ internal sealed class ProcessLife : IAsyncDisposable
     {
         do
         {
-            await Task.WhenAny(question.Answer, Task.Delay(_grace)).ConfigureAwait(false);
+            await ((Task)question.Answer).WaitAsync(_grace).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while (!question.Answer.IsCompleted && !question.IsAction && _questions.Values.Any(other => other.IsAction));
 

@@ -128,7 +128,7 @@ internal sealed class ConfiguredDevice
             }
         }
 
-        await Task.WhenAny(_idle.Task, Task.Delay(patience)).ConfigureAwait(false);
+        await _idle.Task.WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_idle.Task.IsCompleted)
         {
             return;

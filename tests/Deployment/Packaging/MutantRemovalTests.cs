@@ -26,7 +26,7 @@ public sealed partial class MutantRemovalTests(BuiltPackages packages)
         ];
         Assert.True(names.Length > 200, $"only {names.Length} mutants were found in the source");
         Assert.Contains("DeclareDownEarly", NamesIn(RepositoryLayout.Root + "/membership/Core/bin/"
-            + $"{RepositoryLayout.Configuration}/net10.0/Cluster.Membership.dll", names));
+            + $"{RepositoryLayout.Configuration}/net11.0/Cluster.Membership.dll", names));
 
         using TemporaryFolder libraries = new();
         foreach (string package in Directory.GetFiles(Path.GetDirectoryName((await packages.GetAsync()).Programs)!, "*.nupkg"))
@@ -42,7 +42,7 @@ public sealed partial class MutantRemovalTests(BuiltPackages packages)
         ];
 
         Assert.Contains(main["usr/lib/clusterd/lockd"], files);
-        Assert.Contains(libraries["lib/net10.0/Cluster.Locks.dll"], files);
+        Assert.Contains(libraries["lib/net11.0/Cluster.Locks.dll"], files);
         Assert.All(files, file => Assert.Empty(NamesIn(file, names)));
     }
 

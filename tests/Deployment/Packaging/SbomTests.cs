@@ -75,7 +75,7 @@ public sealed class SbomTests(BuiltPackages packages)
     /// <summary>The packages from which the development build loads assemblies: a source that the SBOM does not use.</summary>
     private static string[] LibrariesOf(string project, string name)
     {
-        string folder = Path.Combine(RepositoryLayout.Root, project, "bin", RepositoryLayout.Configuration, "net10.0");
+        string folder = Path.Combine(RepositoryLayout.Root, project, "bin", RepositoryLayout.Configuration, "net11.0");
         JsonNode deps = JsonNode.Parse(File.ReadAllText(Path.Combine(folder, $"{name}.deps.json")))!;
         return
         [

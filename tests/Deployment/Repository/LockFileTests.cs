@@ -38,7 +38,7 @@ public sealed partial class LockFileTests
         }
 
         var options = new JsonNodeOptions { PropertyNameCaseInsensitive = true };
-        JsonObject locked = JsonNode.Parse(File.ReadAllText(file), options)!["dependencies"]!["net10.0"]!.AsObject();
+        JsonObject locked = JsonNode.Parse(File.ReadAllText(file), options)!["dependencies"]!["net11.0"]!.AsObject();
         XDocument references = XDocument.Load(project);
         return
         [

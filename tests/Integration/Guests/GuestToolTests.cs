@@ -7,7 +7,7 @@ namespace Cluster.Integration.Tests.Guests;
 /// <summary>How <c>clusterctl demo --gfs2</c> hands over to the checkout's tool. No guest boots.</summary>
 public sealed class GuestToolTests : IDisposable
 {
-    private const string ToolFolder = "tests/tools/Benchmarks/bin/Release/net10.0";
+    private const string ToolFolder = "tests/tools/Benchmarks/bin/Release/net11.0";
 
     private readonly TemporaryFolder _folder = new();
 

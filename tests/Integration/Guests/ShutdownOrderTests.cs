@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.DevCluster.Guests;

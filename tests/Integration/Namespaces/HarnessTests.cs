@@ -117,7 +117,8 @@ public class HarnessTests
         {
             Task<UdpReceiveResult> next = receiver.ReceiveAsync(TestContext.Current.CancellationToken).AsTask();
             TimeSpan patience = arrived < awaited ? Eventually.Deadline : TimeSpan.FromMilliseconds(100);
-            if (!next.IsCompleted && await Task.WhenAny(next, Task.Delay(patience)) != next)
+            await ((Task)next).WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!next.IsCompleted)
             {
                 await local.SendAsync(new byte[] { mark, 2 }, target, TestContext.Current.CancellationToken);
             }

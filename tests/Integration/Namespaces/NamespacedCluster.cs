@@ -1,6 +1,5 @@
 using Cluster.Tests.Support;
 using System.Globalization;
-using System.Net.Http.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support.Network;

@@ -88,7 +88,7 @@ public sealed class NuGetTests(LocalFeed feed, LockServer server) : IClassFixtur
                 ln -s '{server.Node.MembersSocket}' '{server.Node.ApiSocket}' /run/cluster/
                 ln -s '{server.Socket}' /run/lockd/lockd.sock
                 cd '{feed[program.Name]}' && mkdir empty && cd empty
-                exec timeout {Eventually.Deadline.TotalSeconds} dotnet ../bin/Debug/net10.0/{program.Name}.dll
+                exec timeout {Eventually.Deadline.TotalSeconds} dotnet ../bin/Debug/net11.0/{program.Name}.dll
                 """;
             ProcessResult result = await ProcessRunner.RunAsync(
                 "unshare", ["--mount", "--propagation", "private", "sh", "-ec", script], 2 * Eventually.Deadline);
@@ -110,7 +110,7 @@ public sealed class NuGetTests(LocalFeed feed, LockServer server) : IClassFixtur
 
         await feed.UseAsync($"{Build} -warnaserror samples.slnx");
 
-        string[] plugIn = Directory.GetFiles(feed["manual/samples/acme-fencing/bin/Debug/net10.0"], "*.dll");
+        string[] plugIn = Directory.GetFiles(feed["manual/samples/acme-fencing/bin/Debug/net11.0"], "*.dll");
         Assert.Equal("acme.dll", Path.GetFileName(Assert.Single(plugIn)));
     }
 
@@ -125,7 +125,7 @@ public sealed class NuGetTests(LocalFeed feed, LockServer server) : IClassFixtur
         File.WriteAllText(Path.Combine(folder, $"{example.Name}.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <OutputType>{(example.IsProgram ? "Exe" : "Library")}</OutputType>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>

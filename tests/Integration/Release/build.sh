@@ -46,9 +46,12 @@ git archive "$commit" | tar -x -C "$work/source"
   echo '</Solution>'
 } >"$work/release.slnx"
 
-# A warning that a newer SDK adds can't be fixed in a release.
+# A release keeps its framework and its language, and runs on this checkout's runtime. A warning that a newer SDK adds can't be
+# fixed in it.
+rm "$work/source/global.json"
 dotnet build "$work/release.slnx" -c Release -nologo -v quiet -clp:NoSummary -nodeReuse:false \
   -p:ShouldUnsetParentConfigurationAndPlatform=false -p:RunAnalyzers=false -p:GenerateDocumentationFile=false \
+  -p:LangVersion=14 -p:RollForward=Major \
   -p:DebugType=none -p:TreatWarningsAsErrors=false -p:EnableSourceControlManagerQueries=false -p:RestoreLockedMode=false 9>&-
 
 # Renamed into place, so that an interrupted run leaves no half-filled cache.

@@ -17,6 +17,10 @@ if [ ! -d "$cache" ]; then
   work=$(mktemp -d)
   trap 'rm -rf "$work" "$cache.new"' EXIT
   git archive "$1" | tar -x -C "$work"
+  # It keeps its framework and its language, but has this checkout's SDK, whose new warnings can't be fixed in it.
+  cp global.json "$work/"
+  sed -i 's|<LangVersion>latest<|<LangVersion>14<|; s|<TreatWarningsAsErrors>true<|<TreatWarningsAsErrors>false<|' \
+    "$work/Directory.Build.props"
   env -u CLUSTER_PROGRAMS -u CLUSTER_LOCKED_RESTORE "$work/packaging/build.sh" --only debian --out "$cache.new" >&2 9>&-
   mv "$cache.new" "$cache"
 fi

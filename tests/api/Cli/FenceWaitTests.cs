@@ -59,7 +59,7 @@ public sealed class FenceWaitTests
         await using ApiFixture api = await ApiFixture.StartAsync();
         var terminal = new Terminal(api.Address.ToString());
         Assert.Equal(1, await terminal.RunAsync([.. s_fence, "--timeout", "1", "--json"]));
-        Assert.Equal("seeking-evidence", JsonDocument.Parse(terminal.Out).RootElement.GetProperty("phase").GetString());
+        Assert.Equal("seeking-evidence", JsonElement.Parse(terminal.Out).GetProperty("phase").GetString());
     }
 
     [Theory]
@@ -78,6 +78,6 @@ public sealed class FenceWaitTests
     {
         var terminal = new Terminal("http://127.0.0.1:1");
         Assert.Equal(3, await terminal.RunAsync([.. s_fence, "--json"]));
-        Assert.Equal("urn:cluster:clusterctl:unreachable", JsonDocument.Parse(terminal.Out).RootElement.GetProperty("type").GetString());
+        Assert.Equal("urn:cluster:clusterctl:unreachable", JsonElement.Parse(terminal.Out).GetProperty("type").GetString());
     }
 }

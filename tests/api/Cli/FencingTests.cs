@@ -146,7 +146,7 @@ public sealed class FencingTests
         api.Cluster.Nodes[0] = FakeCluster.Node(1, "n1", NodeState.Up);
         Terminal without = New(api);
         Assert.Equal(4, await without.RunAsync("readiness", "n1", "--json"));
-        Assert.Equal("n1", Assert.Single(JsonDocument.Parse(without.Out).RootElement.GetProperty("nodes").EnumerateArray()).GetProperty("node").GetString());
+        Assert.Equal("n1", Assert.Single(JsonElement.Parse(without.Out).GetProperty("nodes").EnumerateArray()).GetProperty("node").GetString());
         api.Cluster.Nodes[0] = api.Cluster.Nodes[0] with { FenceLevels = [1], Readiness = FenceReadiness.Ready };
         Assert.Equal(0, await New(api).RunAsync("readiness", "n1"));
         Assert.Equal(1, await New(api).RunAsync("readiness", "n9"));

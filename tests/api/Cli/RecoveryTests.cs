@@ -26,7 +26,7 @@ public sealed class RecoveryTests : IDisposable
 
         Terminal looking = new(Offline);
         Assert.Equal(0, await looking.RunAsync("backup", _root["b"], "--check", "--json"));
-        JsonElement document = JsonDocument.Parse(looking.Out).RootElement;
+        JsonElement document = JsonElement.Parse(looking.Out);
         Assert.Equal("test", document.GetProperty("head").GetProperty("cluster").GetString());
         Assert.Equal(3, document.GetProperty("contents").GetProperty("nodes").GetArrayLength());
     }
@@ -81,7 +81,7 @@ public sealed class RecoveryTests : IDisposable
 
         Terminal second = new(Offline);
         Assert.Equal(0, await second.RunAsync("recover", Survivor("n2", entries: 4), "--who", "ann", "--yes", "blue", "--after", "1", "--json"));
-        Assert.Equal(2, JsonDocument.Parse(second.Out).RootElement.GetProperty("founding").GetInt32());
+        Assert.Equal(2, JsonElement.Parse(second.Out).GetProperty("founding").GetInt32());
 
         Terminal again = new(Offline);
         Assert.Equal(1, await again.RunAsync("recover", folder, "--who", "ann", "--yes", "blue"));
@@ -94,7 +94,7 @@ public sealed class RecoveryTests : IDisposable
         (string less, string more) = (Survivor("n1", entries: 4), Survivor("n2", entries: 5));
         Terminal look = new(Offline);
         Assert.Equal(0, await look.RunAsync("recover", more, "--check", "--json", "--compare", less));
-        Assert.Equal([5, 4], JsonDocument.Parse(look.Out).RootElement.EnumerateArray().Select(each => each.GetProperty("lastIndex").GetInt32()));
+        Assert.Equal([5, 4], JsonElement.Parse(look.Out).EnumerateArray().Select(each => each.GetProperty("lastIndex").GetInt32()));
 
         Terminal terminal = new(Offline);
         Assert.Equal(1, await terminal.RunAsync("recover", less, "--compare", more, "--who", "ann", "--yes", "blue"));

@@ -61,7 +61,7 @@ public sealed class WalTests : IDisposable
     {
         await DamageAsync();
         Assert.Equal(1, await _terminal.RunAsync("wal", "check", _folder, "--json"));
-        JsonElement report = JsonDocument.Parse(_terminal.Out).RootElement;
+        JsonElement report = JsonElement.Parse(_terminal.Out);
         Assert.False(report.GetProperty("sound").GetBoolean());
         JsonElement finding = report.GetProperty("findings")[0];
         Assert.Equal(("damage", 4152), (finding.GetProperty("severity").GetString(), finding.GetProperty("offset").GetInt32()));
@@ -70,7 +70,7 @@ public sealed class WalTests : IDisposable
         var dump = new Terminal("http://127.0.0.1:1");
         Assert.Equal(1, await dump.RunAsync("wal", "dump", _folder, "--json"));
         JsonElement[] records = [.. dump.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement)];
+            .Select(line => JsonElement.Parse(line))];
         Assert.Equal(["vote", "unreadable", "entry", "entry", "mark"], records.Select(r => r.GetProperty("kind").GetString()));
         Assert.Equal("n3", records[2].GetProperty("command").GetProperty("nodeJoin").GetProperty("name").GetString());
         Assert.Equal("ff0102", records[3].GetProperty("payloadHex").GetString());

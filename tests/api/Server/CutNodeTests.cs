@@ -28,7 +28,7 @@ public sealed class CutNodeTests : IDisposable
         await Eventually.Holds(
             async () =>
             {
-                JsonElement operations = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/fencing/operations")).RootElement.GetProperty("operations");
+                JsonElement operations = JsonElement.Parse(await nodes.GetAsync(0, "/v1/fencing/operations")).GetProperty("operations");
                 url = operations.EnumerateArray().Where(each => each.GetProperty("kind").GetString() == "reboot")
                     .Select(each => each.GetProperty("url").GetString()!).FirstOrDefault("");
                 return url.Length > 0;

@@ -32,7 +32,7 @@ public sealed class FencingProcessTests : IDisposable
         await nodes.StartAsync(0, 1, 2);
         await nodes.AllUpAsync(0);
         await Eventually.Holds(
-            async () => JsonDocument.Parse(await nodes.GetAsync(0, "/v1/cluster")).RootElement.GetProperty("featureLevel").GetInt32() >= 4, "the cluster to reach the level of fence devices");
+            async () => JsonElement.Parse(await nodes.GetAsync(0, "/v1/cluster")).GetProperty("featureLevel").GetInt32() >= 4, "the cluster to reach the level of fence devices");
 
         // What fails first, then two at once of which both must succeed.
         await PutAsync(nodes, "broken", Device("exec", 1, ("agent", agent), ("password", "file:agent.secret"), ("stubborn", "1")));
@@ -48,20 +48,20 @@ public sealed class FencingProcessTests : IDisposable
             async () =>
             {
                 readiness = await nodes.GetAsync(0, "/v1/fencing/readiness");
-                return JsonDocument.Parse(readiness).RootElement.GetProperty("nodes")[2].GetProperty("readiness").GetString() == "ready";
+                return JsonElement.Parse(readiness).GetProperty("nodes")[2].GetProperty("readiness").GetString() == "ready";
             },
             "n3 to be ready to be fenced by the first level from two members",
             () => readiness);
 
         await using var hunt = new SecretHunt(BmcSecret, AgentSecret);
-        JsonElement plan = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/nodes/n3/fence-plan?kind=reboot")).RootElement;
-        ulong life = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/nodes/n3")).RootElement.GetProperty("incarnation").GetUInt64();
+        JsonElement plan = JsonElement.Parse(await nodes.GetAsync(0, "/v1/nodes/n3/fence-plan?kind=reboot"));
+        ulong life = JsonElement.Parse(await nodes.GetAsync(0, "/v1/nodes/n3")).GetProperty("incarnation").GetUInt64();
         nodes[2].Crash();
         JsonElement operation = default;
         await Eventually.Holds(
             async () =>
             {
-                JsonElement operations = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/fencing/operations")).RootElement.GetProperty("operations");
+                JsonElement operations = JsonElement.Parse(await nodes.GetAsync(0, "/v1/fencing/operations")).GetProperty("operations");
                 operation = operations.EnumerateArray().FirstOrDefault(each => each.GetProperty("incarnation").GetUInt64() == life);
                 return operation.ValueKind == JsonValueKind.Object && operation.GetProperty("phase").GetString() == "closed";
             },

@@ -74,7 +74,7 @@ public sealed class FencingSecretsTests : IDisposable
             "n3 to be unfenced");
 
         await using var hunt = new SecretHunt(HookSecret, RedfishSecret, TokenSecret, PlugInSecret) { MayBeBeside = "hostlist=n3" };
-        ulong life = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/nodes/n3")).RootElement.GetProperty("incarnation").GetUInt64();
+        ulong life = JsonElement.Parse(await nodes.GetAsync(0, "/v1/nodes/n3")).GetProperty("incarnation").GetUInt64();
         File.WriteAllText(_folder["unseen"], "");
         nodes[2].Crash();
         await Eventually.Holds(() => hunt.Saw("planted-plug-in"), "a plug-in to be seen at work");
@@ -83,7 +83,7 @@ public sealed class FencingSecretsTests : IDisposable
         await Eventually.Holds(
             async () =>
             {
-                JsonElement operations = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/fencing/operations")).RootElement.GetProperty("operations");
+                JsonElement operations = JsonElement.Parse(await nodes.GetAsync(0, "/v1/fencing/operations")).GetProperty("operations");
                 attempt = operations.EnumerateArray().Where(each => each.GetProperty("incarnation").GetUInt64() == life)
                     .SelectMany(each => each.GetProperty("attempts").EnumerateArray()).LastOrDefault(each => each.GetProperty("action").GetString() == "off");
                 return attempt.ValueKind == JsonValueKind.Object && attempt.GetProperty("state").GetString() == "succeeded";

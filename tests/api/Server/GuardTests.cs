@@ -221,7 +221,7 @@ public sealed class GuardTests : IDisposable
     {
         try
         {
-            JsonElement cluster = JsonDocument.Parse(await client.GetStringAsync("/v1/cluster")).RootElement;
+            JsonElement cluster = JsonElement.Parse(await client.GetStringAsync("/v1/cluster"));
             return cluster.TryGetProperty("watchdog", out JsonElement watchdog) ? watchdog : default;
         }
         catch (HttpRequestException)

@@ -61,7 +61,7 @@ public sealed class LifeTests
             async () =>
             {
                 readiness = await nodes.GetAsync(0, "/v1/fencing/readiness");
-                JsonElement[] paths = [.. JsonDocument.Parse(readiness).RootElement.GetProperty("nodes").EnumerateArray().SelectMany(node => node.GetProperty("paths").EnumerateArray())];
+                JsonElement[] paths = [.. JsonElement.Parse(readiness).GetProperty("nodes").EnumerateArray().SelectMany(node => node.GetProperty("paths").EnumerateArray())];
                 return paths.Count(path => path.GetProperty("from").GetString() == "n4" && path.GetProperty("sound").GetBoolean()) == 3
                     && Array.Exists(paths, path => path.GetProperty("node").GetString() == "n4" && path.GetProperty("sound").GetBoolean());
             },

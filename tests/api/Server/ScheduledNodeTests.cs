@@ -114,7 +114,7 @@ public sealed class ScheduledNodeTests : IAsyncLifetime
         await Eventually.Holds(
             async () =>
             {
-                n3 = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/fencing/readiness")).RootElement.GetProperty("nodes")[2];
+                n3 = JsonElement.Parse(await nodes.GetAsync(0, "/v1/fencing/readiness")).GetProperty("nodes")[2];
                 return n3.GetProperty("readiness").GetString() == wanted;
             },
             $"n3 to be {wanted}",

@@ -24,7 +24,7 @@ public sealed class SelfFencingReadinessTests
         await Eventually.Holds(
             async () =>
             {
-                two = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/fencing/readiness")).RootElement.GetProperty("nodes")[1];
+                two = JsonElement.Parse(await nodes.GetAsync(0, "/v1/fencing/readiness")).GetProperty("nodes")[1];
                 return two.GetProperty("readiness").GetString() == "not-ready";
             },
             "n2 to be not ready",

@@ -69,7 +69,7 @@ public sealed class SwappedBmcTests
         await Eventually.Holds(
             async () =>
             {
-                both = [.. JsonDocument.Parse(await nodes.GetAsync(0, "/v1/fencing/readiness")).RootElement.GetProperty("nodes").EnumerateArray().Skip(1)];
+                both = [.. JsonElement.Parse(await nodes.GetAsync(0, "/v1/fencing/readiness")).GetProperty("nodes").EnumerateArray().Skip(1)];
                 return Array.TrueForAll(both, node => node.GetProperty("readiness").GetString() == wanted);
             },
             $"n2 and n3 to be {wanted}",
@@ -86,7 +86,7 @@ public sealed class SwappedBmcTests
             async () =>
             {
                 seen = await nodes.GetAsync(0, url);
-                attempt = JsonDocument.Parse(seen).RootElement.GetProperty("attempts").EnumerateArray().FirstOrDefault();
+                attempt = JsonElement.Parse(seen).GetProperty("attempts").EnumerateArray().FirstOrDefault();
                 return attempt.ValueKind == JsonValueKind.Object && attempt.GetProperty("state").GetString() == "failed";
             },
             "the first attempt to fail",

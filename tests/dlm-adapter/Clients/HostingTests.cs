@@ -103,11 +103,12 @@ public sealed class HostingTests
     [InlineData("ConnectTimeout", "00:00:00", "ConnectTimeout")]
     [InlineData("Space", "", "is empty")]
     [InlineData("Space", "Orders", "a-z")]
-    public void A_bad_setting_fails_the_start(string key, string value, string complaint)
+    public async Task A_bad_setting_fails_the_start(string key, string value, string complaint)
     {
         using ServiceProvider services = Build((key, value));
 
-        Exception failure = Assert.ThrowsAny<Exception>(services.GetRequiredService<IStartupValidator>().Validate);
+        Exception failure = await Assert.ThrowsAnyAsync<Exception>(
+            () => services.GetRequiredService<IAsyncStartupValidator>().ValidateAsync());
 
         Assert.Contains(complaint, failure.Message, StringComparison.Ordinal);
     }

@@ -89,7 +89,9 @@ public sealed class HolderTests
         await using RawClient slow = await RawClient.GreetedAsync(node.Socket);
         await slow.TakeAsync(1, "r", Mode.Ex);
         Task leaving = node.Lockd.DisposeAsync().AsTask();
-        await Task.WhenAny(leaving, Task.Delay(500)); // Without lingering it ends at once.
+
+        // Without lingering it ends at once.
+        await Assert.ThrowsAsync<TimeoutException>(() => leaving.WaitAsync(TimeSpan.FromMilliseconds(500)));
         Assert.Equal((false, "add"), (leaving.IsCompleted, node.Daemon.Calls));
 
         slow.Send(new ClientMessage { Goodbye = new Goodbye() });

@@ -328,9 +328,9 @@ public sealed class LinkTests
 
         private static void Flip(Span<byte> bytes)
         {
-            foreach (ref byte b in bytes)
+            for (int at = 0; at < bytes.Length; at++)
             {
-                b ^= 0x5A;
+                bytes[at] ^= 0x5A;
             }
         }
     }

@@ -33,7 +33,7 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
         string report = Path.GetTempFileName();
         try
         {
-            Execution run = await StartAsync(["-noColor", "-xml", report, .. selection], demand, cancellation);
+            Execution run = await StartAsync(["-noColor", "-result-xml", report, .. selection], demand, cancellation);
             XDocument document = LoadOrEmpty(report);
             List<TestResult> results = TestResult.Read(document);
 

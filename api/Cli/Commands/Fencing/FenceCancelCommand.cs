@@ -50,7 +50,7 @@ internal sealed class FenceCancelCommand(CommonOptions common, CliConsole consol
             ? $"{name} has ended as {operation.Result}. If {operation.Node} was declared down, it joins again by itself, "
                 + "or is fenced as a failed node."
             : $"{name} could not be cancelled in time. See 'clusterctl fence history {operation.Node}'.";
-        await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : outcome).ConfigureAwait(false);
+        console.Out.WriteLine(result.GetValue(common.Json) ? text : outcome);
         return isWithdrawn ? ExitCode.Ok : ExitCode.Refused;
     }
 }

@@ -72,20 +72,20 @@ internal sealed class FenceDrillCommand(CliConsole console)
             ApiJson.Default.FenceDrillDocument,
             key,
             cancellation).ConfigureAwait(false);
-        await console.Error.WriteLineAsync($"Drill {drill.Id} of {drill.Node}, level {drill.Level}:").ConfigureAwait(false);
+        console.Error.WriteLine($"Drill {drill.Id} of {drill.Node}, level {drill.Level}:");
         TimeSpan boot = TimeSpan.FromSeconds(request.BootTimeoutSeconds ?? DefaultBootSeconds);
         Stopwatch idle = Stopwatch.StartNew();
         for (int shown = 0; ;)
         {
             for (; shown < drill.Steps.Count; shown++)
             {
-                await console.Error.WriteLineAsync($"  {Words.Safe(drill.Steps[shown].Text)}").ConfigureAwait(false);
+                console.Error.WriteLine($"  {Words.Safe(drill.Steps[shown].Text)}");
                 idle.Restart();
             }
 
             if (drill.State != FenceDrillState.Running)
             {
-                await console.Out.WriteLineAsync(json ? text : Verdict(drill)).ConfigureAwait(false);
+                console.Out.WriteLine(json ? text : Verdict(drill));
                 return drill.State == FenceDrillState.Passed ? ExitCode.Ok : ExitCode.Refused;
             }
 
@@ -137,7 +137,7 @@ internal sealed class FenceDrillCommand(CliConsole console)
                 if (isFirst)
                 {
                     string why = error.Code == ExitCode.Unreachable ? $"{api.Endpoint.Text} does not answer." : error.Message;
-                    await console.Error.WriteLineAsync($"  {Words.Safe(why)} Trying again. {elsewhere}").ConfigureAwait(false);
+                    console.Error.WriteLine($"  {Words.Safe(why)} Trying again. {elsewhere}");
                 }
             }
         }

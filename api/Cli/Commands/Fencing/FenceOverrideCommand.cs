@@ -33,10 +33,10 @@ internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole cons
                 ApiJson.Default.FenceOperationDocument,
                 null,
                 cancellation).ConfigureAwait(false);
-            await console.Out.WriteLineAsync(result.GetValue(common.Json)
+            console.Out.WriteLine(result.GetValue(common.Json)
                 ? text
                 : held.Held is null ? string.Create(CultureInfo.InvariantCulture, $"Fence operation {after.Id} on {after.Node} is not held; nothing was changed.")
-                : string.Create(CultureInfo.InvariantCulture, $"Fence operation {after.Id} on {after.Node} proceeds; its hold was overridden by {by}.")).ConfigureAwait(false);
+                : string.Create(CultureInfo.InvariantCulture, $"Fence operation {after.Id} on {after.Node} proceeds; its hold was overridden by {by}."));
             return ExitCode.Ok;
         });
         return command;

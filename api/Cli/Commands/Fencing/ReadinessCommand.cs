@@ -44,7 +44,7 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
             if (result.GetValue(common.Json))
             {
                 shown = [.. filter.Apply(ListKinds.Readiness, shown)];
-                await console.Out.WriteLineAsync(shown.Length == list.Nodes.Count ? text : JsonSerializer.Serialize(new FenceReadinessList(shown), AnswerJson.Of(ApiJson.Default.FenceReadinessList))).ConfigureAwait(false);
+                console.Out.WriteLine(shown.Length == list.Nodes.Count ? text : JsonSerializer.Serialize(new FenceReadinessList(shown), AnswerJson.Of(ApiJson.Default.FenceReadinessList)));
             }
             else
             {

@@ -25,9 +25,9 @@ internal sealed class UnfenceCommand(CommonOptions common, CliConsole console)
                 ApiJson.Default.FenceOperationDocument,
                 result.GetValue(key) ?? Guid.NewGuid().ToString(),
                 cancellation).ConfigureAwait(false);
-            await console.Out.WriteLineAsync(result.GetValue(common.Json)
+            console.Out.WriteLine(result.GetValue(common.Json)
                 ? text
-                : $"Operation {operation.Id} is unfencing {operation.Node}: {operation.Url}. 'clusterctl status' shows its progress.").ConfigureAwait(false);
+                : $"Operation {operation.Id} is unfencing {operation.Node}: {operation.Url}. 'clusterctl status' shows its progress.");
             return ExitCode.Ok;
         });
         return command;

@@ -106,10 +106,10 @@ internal sealed class JoinCommand(CommonOptions common, CliConsole console)
             bool complete = own.Take(answer, token);
             ConfigurationText.Write(file, ConfigurationText.Of(answer, own, new LocalPlaces(
                 Path.GetFullPath(result.GetRequiredValue(_data)), result.GetRequiredValue(_listen), Path.GetFullPath(result.GetRequiredValue(_run))), fencing));
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : Words(answer, own, file, complete)).ConfigureAwait(false);
+            console.Out.WriteLine(result.GetValue(common.Json) ? text : Words(answer, own, file, complete));
             foreach (string need in FencingNeeds.Of(answer, fencing, file))
             {
-                await console.Error.WriteLineAsync($"- {need}").ConfigureAwait(false);
+                console.Error.WriteLine($"- {need}");
             }
 
             return ExitCode.Ok;

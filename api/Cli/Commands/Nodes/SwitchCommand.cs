@@ -54,10 +54,9 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
                 null,
                 cancellation).ConfigureAwait(false);
             await WarnAsync(after).ConfigureAwait(false);
-            await console.Out.WriteLineAsync(result.GetValue(common.Json)
+            console.Out.WriteLine(result.GetValue(common.Json)
                 ? text
-                : $"{node} is leaving, and its daemon stops. It rejoins when the daemon restarts; 'clusterctl nodes remove {node}' removes it from the cluster.")
-                .ConfigureAwait(false);
+                : $"{node} is leaving, and its daemon stops. It rejoins when the daemon restarts; 'clusterctl nodes remove {node}' removes it from the cluster.");
             return ExitCode.Ok;
         });
         return command;
@@ -93,9 +92,9 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
                 await EmptyAsync(api, node, timeout!.Read(result), cancellation).ConfigureAwait(false);
             }
 
-            await console.Out.WriteLineAsync(result.GetValue(common.Json)
+            console.Out.WriteLine(result.GetValue(common.Json)
                 ? text
-                : string.Format(System.Globalization.CultureInfo.InvariantCulture, outcome, node)).ConfigureAwait(false);
+                : string.Format(System.Globalization.CultureInfo.InvariantCulture, outcome, node));
             return ExitCode.Ok;
         });
         return command;

@@ -42,18 +42,18 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
                 "/v1/tokens", body, ApiJson.Default.TokenRequest, ApiJson.Default.IssuedToken, null, cancellation).ConfigureAwait(false);
             if (result.GetValue(common.Json))
             {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+                console.Out.WriteLine(text);
                 return ExitCode.Ok;
             }
 
             // The token alone on standard output, so that it can be led into a file that only its owner reads.
-            await console.Out.WriteLineAsync(issued.Token).ConfigureAwait(false);
-            await console.Error.WriteLineAsync(issued.Document.Role is { } access
+            console.Out.WriteLine(issued.Token);
+            console.Error.WriteLine(issued.Document.Role is { } access
                 ? $"Valid until {issued.Document.ExpiresAt.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC for {issued.Document.Id} as {Words.Of(access)}. "
                     + "It is not shown again. Use it with clusterctl --token-file FILE, or as 'Authorization: Bearer TOKEN'."
                 : $"Valid until {issued.Document.ExpiresAt.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC for "
                 + $"{(issued.Document.Uses is { } most ? string.Create(CultureInfo.InvariantCulture, $"{most} node{(most == 1 ? "" : "s")}") : "any number of nodes")}. "
-                + "It is not shown again. On the new machine: clusterctl join --server URL --token FILE --name NODE --address HOST:PORT ...").ConfigureAwait(false);
+                + "It is not shown again. On the new machine: clusterctl join --server URL --token FILE --name NODE --address HOST:PORT ...");
             return ExitCode.Ok;
         });
         return command;
@@ -68,7 +68,7 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
             (TokenList list, string text) = await api.GetListAsync("/v1/tokens", ApiJson.Default.TokenList, cancellation).ConfigureAwait(false);
             if (result.GetValue(common.Json))
             {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+                console.Out.WriteLine(text);
                 return ExitCode.Ok;
             }
 
@@ -102,7 +102,7 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
                 $"/v1/tokens/{Uri.EscapeDataString(name)}?who={Uri.EscapeDataString(CommonOptions.Who(result, who, console))}",
                 ApiJson.Default.TokenDocument,
                 cancellation).ConfigureAwait(false);
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : $"{token.Id} is {Words.Of(token.State)}.").ConfigureAwait(false);
+            console.Out.WriteLine(result.GetValue(common.Json) ? text : $"{token.Id} is {Words.Of(token.State)}.");
             return ExitCode.Ok;
         });
         return command;

@@ -20,9 +20,8 @@ internal static class UnknownNode
         }
         catch (CliException error) when (error.ProblemType == ProblemTypes.UnknownNode)
         {
-            await console.Error.WriteLineAsync(
-                Words.Safe($"warning: the cluster has no node '{name}'. Unless it was removed, check the name: clusterctl nodes"))
-                .ConfigureAwait(false);
+            console.Error.WriteLine(Words.Safe(
+                $"warning: the cluster has no node '{name}'. Unless it was removed, check the name: clusterctl nodes"));
         }
     }
 }

@@ -96,8 +96,7 @@ internal sealed class RevokeCommand(CommonOptions common, CliConsole console)
                 .ConfigureAwait(false);
             if (tried.ValidTokens.Count > 0)
             {
-                await console.Error.WriteAsync($"Also revoke their tokens ({string.Join(", ", tried.ValidTokens)})? [y/N] ")
-                    .ConfigureAwait(false);
+                console.Error.Write($"Also revoke their tokens ({string.Join(", ", tried.ValidTokens)})? [y/N] ");
                 string? answer = await console.In.ReadLineAsync(cancellation).ConfigureAwait(false);
                 request = request with { RevokeTokens = answer?.Trim().ToUpperInvariant() is "Y" or "YES" };
             }

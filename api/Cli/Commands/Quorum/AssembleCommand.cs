@@ -41,9 +41,9 @@ internal sealed class AssembleCommand(CommonOptions common, CliConsole console)
                 ApiJson.Default.QuorumDocument,
                 null,
                 cancellation).ConfigureAwait(false);
-            await console.Out.WriteLineAsync(result.GetValue(common.Json)
+            console.Out.WriteLine(result.GetValue(common.Json)
                 ? text
-                : $"The cluster continues without {missing}. 'clusterctl status' shows their state.").ConfigureAwait(false);
+                : $"The cluster continues without {missing}. 'clusterctl status' shows their state.");
             return ExitCode.Ok;
         });
         return command;

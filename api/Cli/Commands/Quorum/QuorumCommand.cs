@@ -26,7 +26,7 @@ internal sealed class QuorumCommand(CommonOptions common, CliConsole console)
         if (result.GetValue(common.Json))
         {
             (quorum, string text) = await api.GetAsync("/v1/quorum", ApiJson.Default.QuorumDocument, cancellation).ConfigureAwait(false);
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+            console.Out.WriteLine(text);
         }
         else
         {

@@ -38,16 +38,15 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
         Backup backup = result.GetValue(_check) ? BackupFile.Read(file) : await TakeAsync(file, result, cancellation).ConfigureAwait(false);
         if (former is { } written)
         {
-            await console.Error.WriteLineAsync(Words.Safe(Line($"Replaced {file}, which was from {written:yyyy-MM-dd HH:mm:ss} UTC."))).ConfigureAwait(false);
+            console.Error.WriteLine(Words.Safe(Line($"Replaced {file}, which was from {written:yyyy-MM-dd HH:mm:ss} UTC.")));
         }
 
         var document = new BackupDocument(file, backup.Head, BackupContents.Of(backup));
-        await console.Out.WriteLineAsync(result.GetValue(common.Json) ? JsonSerializer.Serialize(document, RecoveryJson.Default.BackupDocument) : Text(document)).ConfigureAwait(false);
+        console.Out.WriteLine(result.GetValue(common.Json) ? JsonSerializer.Serialize(document, RecoveryJson.Default.BackupDocument) : Text(document));
         if (document.Contents.FeatureLevel > Membership.FeatureLevels.Understood && !result.GetValue(common.Json))
         {
-            await console.Out.WriteLineAsync(
-                Line($"feature level {document.Contents.FeatureLevel}: restoring it needs the cluster's release of clusterctl"))
-                .ConfigureAwait(false);
+            console.Out.WriteLine(
+                Line($"feature level {document.Contents.FeatureLevel}: restoring it needs the cluster's release of clusterctl"));
         }
 
         return ExitCode.Ok;

@@ -62,8 +62,8 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
         bool only = result.GetValue(_check);
         if (only || !json)
         {
-            await console.Out.WriteLineAsync(
-                json ? JsonSerializer.Serialize(reports, RecoveryJson.Default.SurvivorReportArray) : string.Join(Environment.NewLine, reports.Select(SurvivorScreen.Of))).ConfigureAwait(false);
+            console.Out.WriteLine(
+                json ? JsonSerializer.Serialize(reports, RecoveryJson.Default.SurvivorReportArray) : string.Join(Environment.NewLine, reports.Select(SurvivorScreen.Of)));
         }
 
         Compare(own, reports);
@@ -87,9 +87,9 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
             cancellation, "the cluster's name").ConfigureAwait(false);
         ulong mark = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         SurvivorRecovery done = SurvivorFolder.Recover(directory, who, mark, DateTimeOffset.UtcNow, after, allStopped);
-        await console.Out.WriteLineAsync(json
+        console.Out.WriteLine(json
             ? JsonSerializer.Serialize(done, RecoveryJson.Default.SurvivorRecovery)
-            : SurvivorScreen.Of(own, done, allStopped)).ConfigureAwait(false);
+            : SurvivorScreen.Of(own, done, allStopped));
         return ExitCode.Ok;
     }
 

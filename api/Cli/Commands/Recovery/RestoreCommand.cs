@@ -76,7 +76,7 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
             + (after == 0 ? "that it was not restored since (otherwise give the last recovery number with --after)" : $"that {after} is the last recovery number that was used")
             + (stopped.Length == 0 ? "." : $", and that no process of the old cluster still runs on {string.Join(", ", stopped)}: their locks will be released.");
         string revived = RevivedAccess.Warning(BackupContents.Parse(backup.State), DateTimeOffset.UtcNow);
-        await console.Error.WriteLineAsync(Words.Safe(revived)).ConfigureAwait(false);
+        console.Error.WriteLine(Words.Safe(revived));
         await TypedConfirmation.AskAsync(console, cluster, warning, OfflineGuard.IsConfirmed(result.GetValue(_yes), cluster), cancellation, "the cluster's name").ConfigureAwait(false);
         Restoration made = FreshFolder.Make(result.GetRequiredValue(_directory), backup, new RestoreOptions
         {
@@ -88,7 +88,7 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
             Cluster = result.GetValue(_rename),
             Engine = engine?.Engine,
         });
-        await console.Out.WriteLineAsync(result.GetValue(common.Json) ? JsonSerializer.Serialize(made, RecoveryJson.Default.Restoration) : Text(result, made)).ConfigureAwait(false);
+        console.Out.WriteLine(result.GetValue(common.Json) ? JsonSerializer.Serialize(made, RecoveryJson.Default.Restoration) : Text(result, made));
         return ExitCode.Ok;
     }
 

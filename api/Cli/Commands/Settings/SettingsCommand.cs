@@ -90,7 +90,7 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
             (SettingsHistory history, string text) = await api.GetListAsync("/v1/settings/history", ApiJson.Default.SettingsHistory, cancellation).ConfigureAwait(false);
             if (result.GetValue(common.Json))
             {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+                console.Out.WriteLine(text);
                 return ExitCode.Ok;
             }
 

@@ -23,7 +23,7 @@ internal static class GuestTool
             "--gfs2 needs a checkout of the source code. Run './cluster demo --gfs2' in one, or name it in CLUSTER_CHECKOUT");
         bool isShipped = ProgramPaths.Checkout is null;
         string configuration = isShipped ? "Release" : ProgramPaths.Configuration;
-        string tool = Path.GetFullPath(Path.Combine(checkout, Project, "bin", configuration, "net10.0", "cluster-bench"));
+        string tool = Path.GetFullPath(Path.Combine(checkout, Project, "bin", configuration, "net11.0", "cluster-bench"));
         if (!File.Exists(tool))
         {
             throw Refused($"{tool} is missing; run 'dotnet build -c {configuration} {Project}' in the checkout");

@@ -53,7 +53,7 @@ internal static class WorkloadCommand
             }
             catch (Exception failure)
             {
-                await Console.Error.WriteLineAsync($"the workload failed: {failure.Message}").ConfigureAwait(false);
+                Console.Error.WriteLine($"the workload failed: {failure.Message}");
                 return ExitCode.Refused;
             }
         });

@@ -162,7 +162,7 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
 
             if (reason != reported && Stopwatch.GetElapsedTime(reportedAt) >= s_quiet)
             {
-                await progress.WriteLineAsync(Words.Safe($"Waiting: {reason}.")).ConfigureAwait(false);
+                progress.WriteLine(Words.Safe($"Waiting: {reason}."));
                 (reported, reportedAt) = (reason, Stopwatch.GetTimestamp());
             }
 

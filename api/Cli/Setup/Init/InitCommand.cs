@@ -71,14 +71,13 @@ internal sealed class InitCommand(CommonOptions common, CliConsole console)
 
         string authority = result.GetValue(_authority) ?? Path.Combine(folder, ShareFolder.AuthorityName);
         string[] warnings = [.. Warnings(input, isChecked: check is not null)];
-        await console.Out.WriteLineAsync(
+        console.Out.WriteLine(
             result.GetValue(common.Json)
                 ? Json(input, folder, authority, warnings)
-                : Words.Lines(Summary(input, folder, authority)))
-            .ConfigureAwait(false);
+                : Words.Lines(Summary(input, folder, authority)));
         foreach (string warning in warnings)
         {
-            await console.Error.WriteLineAsync(Words.Safe($"warning: {warning}")).ConfigureAwait(false);
+            console.Error.WriteLine(Words.Safe($"warning: {warning}"));
         }
 
         return ExitCode.Ok;

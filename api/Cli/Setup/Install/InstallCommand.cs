@@ -69,8 +69,8 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
         {
             ProgramRun remote = await new RemoteCtl(destination, options, result.GetValue(_sudo))
                 .RunAsync("install -", Forwarded(result), share.ToJson(), console, cancellation).ConfigureAwait(false);
-            await console.Error.WriteAsync(remote.Error).ConfigureAwait(false);
-            await console.Out.WriteAsync(remote.Output).ConfigureAwait(false);
+            console.Error.Write(remote.Error);
+            console.Out.Write(remote.Output);
             return remote.Code;
         }
 
@@ -115,11 +115,10 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
         }
 
         string[] started = services is null ? [] : Services.UnitsOf(share);
-        await console.Out.WriteLineAsync(
+        console.Out.WriteLine(
             result.GetValue(common.Json)
                 ? Json(share, places, done, started)
-                : Words.Lines(Summary(share, places, done, started)))
-            .ConfigureAwait(false);
+                : Words.Lines(Summary(share, places, done, started)));
         return ExitCode.Ok;
     }
 

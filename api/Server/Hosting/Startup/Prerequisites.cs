@@ -54,7 +54,8 @@ internal sealed partial class Prerequisites(DaemonConfiguration configuration, G
                 manager.Waiting($"waiting for {missing}");
             }
 
-            if (await Task.WhenAny(stop, Task.Delay(s_pause)).ConfigureAwait(false) == stop)
+            await stop.WaitAsync(s_pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stop.IsCompleted)
             {
                 return false;
             }

@@ -23,9 +23,10 @@ internal sealed class GrpcRevocations(string? memberSocket, ILogger logger)
     {
         CertificateIdentity? client = CertificateIdentity.Of(connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate);
         Task served = next(connection);
-        while (await Task.WhenAny(served, Task.Delay(IntervalMs)).ConfigureAwait(false) != served)
+        while (!served.IsCompleted)
         {
-            if (Current().Covers(client))
+            await served.WaitAsync(TimeSpan.FromMilliseconds(IntervalMs)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!served.IsCompleted && Current().Covers(client))
             {
                 connection.Abort();
                 break;

@@ -58,7 +58,7 @@ internal sealed class ReleasedBuild
         await File.WriteAllTextAsync(project, $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <OutputType>Exe</OutputType>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <DefineConstants>RELEASE_{Path.GetFileName(_folder)}</DefineConstants>
@@ -74,7 +74,7 @@ internal sealed class ReleasedBuild
             "dotnet",
             ["build", project, "-c", "Release", "-nologo", "-v", "quiet", "-nodeReuse:false", "-p:RunAnalyzers=false"],
             s_buildTimeout);
-        return Path.Combine(folder, "bin", "Release", "net10.0", name);
+        return Path.Combine(folder, "bin", "Release", "net11.0", name);
     }
 
     private string Program(string name) => Path.Combine(_folder, name, name);

@@ -60,7 +60,7 @@ public sealed class ApiNameTests : IDisposable
         await FencingNodes.StartAsync(nodes);
         agent.Feeds(nodes[2].Id);
         await FencingNodes.PutAsync(nodes, "true1", agent.Path);
-        JsonElement device = JsonDocument.Parse(await nodes.GetAsync(1, "/v1/fencing/devices/true1")).RootElement;
+        JsonElement device = JsonElement.Parse(await nodes.GetAsync(1, "/v1/fencing/devices/true1"));
         Assert.Equal(("cluster", "ann"), (device.GetProperty("source").GetString(), device.GetProperty("who").GetString()));
         using HttpResponseMessage probed = await nodes.PostAsync(0, "/v1/fencing/devices/true1/probe", "");
         Assert.True((await ApiFixture.JsonAsync(probed)).GetProperty("paths")[0].GetProperty("poweredOn").GetBoolean());

@@ -31,7 +31,7 @@ internal static class FencingNodes
         await Eventually.Holds(
             async () =>
             {
-                operation = JsonDocument.Parse(await nodes.GetAsync(0, url)).RootElement;
+                operation = JsonElement.Parse(await nodes.GetAsync(0, url));
                 return operation.GetProperty("phase").GetString() == "closed";
             },
             "the operation to end",

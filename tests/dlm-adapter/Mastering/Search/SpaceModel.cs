@@ -108,12 +108,12 @@ internal sealed class SpaceModel(MemberGraph graph) : IModel<SpaceState, Step>
     public ulong Hash(in SpaceState state)
     {
         ulong hash = Fingerprint.Mix(Unsafe.BitCast<SearchBounds, ulong>(state.Left), 0);
-        foreach (ulong word in MemoryMarshal.Cast<int, ulong>(state.Members))
+        foreach (ulong word in MemoryMarshal.Cast<int, ulong>((ReadOnlySpan<int>)state.Members))
         {
             hash = Fingerprint.Mix(hash, word);
         }
 
-        foreach (ulong word in MemoryMarshal.Cast<int, ulong>(state.Links))
+        foreach (ulong word in MemoryMarshal.Cast<int, ulong>((ReadOnlySpan<int>)state.Links))
         {
             hash = Fingerprint.Mix(hash, word);
         }

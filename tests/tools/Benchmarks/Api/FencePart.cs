@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net.Http.Json;
 using Cluster.Api.Contract;
 using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Fencing;

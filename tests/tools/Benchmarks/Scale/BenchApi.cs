@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;

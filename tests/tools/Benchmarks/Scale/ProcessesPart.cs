@@ -109,8 +109,9 @@ internal sealed class ProcessesPart(DaemonRig rig, Action<string> print)
             }
 
             _statusMs.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+            await phase.WaitAsync(s_statusPause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        while (await Task.WhenAny(phase, Task.Delay(s_statusPause)) != phase);
+        while (!phase.IsCompleted);
 
         await phase;
         print($"status: {Describe(Spread.Of(_statusMs[first..]))}");

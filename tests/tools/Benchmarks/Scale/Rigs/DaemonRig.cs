@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Cluster.Api.Contract;
 using Cluster.Benchmarks.Detection;
 using Cluster.Tests.DevCluster;
