@@ -78,7 +78,10 @@ public static class BoundedFile
         {
             // Again, because the name may lead to another file by now.
             mode = Check(descriptor, "", path, limit);
-            return file;
+
+            // .NET ignores the offset of a read from a descriptor that does not block. Only a pipe needs that flag.
+            bool isReady = (mode & Libc.S_IFMT) == Libc.S_IFIFO || Libc.fcntl(descriptor, Libc.F_SETFL, 0) == 0;
+            return isReady ? file : throw LastError(path);
         }
         catch
         {

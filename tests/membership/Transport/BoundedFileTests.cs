@@ -12,6 +12,18 @@ public sealed class BoundedFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public void An_open_file_is_read_at_any_position()
+    {
+        File.WriteAllBytes(_folder["a"], [1, 2, 3]);
+        using FileStream file = BoundedFile.Open(_folder["a"], s_small);
+        byte[] read = new byte[1];
+
+        Assert.Equal((1, 3), (RandomAccess.Read(file.SafeFileHandle, read, 2), read[0]));
+        file.Position = 1;
+        Assert.Equal(2, file.ReadByte());
+    }
+
+    [Fact]
     public void A_file_is_read_up_to_its_limit_and_not_beyond()
     {
         string full = _folder.Secret("a", new string('x', 1024));
