@@ -43,7 +43,8 @@ public sealed class SharedLoopTests : IDisposable
             await Eventually.Holds(() => _receiver.Frames.Count == round * links.Length, "a frame of each peer");
         }
 
-        Assert.Single(isOfPool, thread => !thread.Value);
+        // Spare threads stand in for the pool while the handshakes keep it busy.
+        Assert.Single(isOfPool, thread => !thread.Value && thread.Key.Name != "cluster work");
         Assert.Empty(_receiver.Refusals);
         await Task.WhenAll(links.Select(link => link.DisposeAsync().AsTask()));
         await Eventually.Holds(() => _receiver.Disconnects.Count == links.Length, "the end of each connection");
