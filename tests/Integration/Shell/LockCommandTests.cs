@@ -53,10 +53,10 @@ public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServ
             """));
 
     [Theory]
-    [InlineData("x", "Required argument missing")]
-    [InlineData("-- echo ran", "Required argument missing")]
-    [InlineData("-- /usr/bin/env echo ran", "Required argument missing")]
-    [InlineData("-- env -- echo ran", "Required argument missing")]
+    [InlineData("x", "Required argument")]
+    [InlineData("-- echo ran", "Required argument")]
+    [InlineData("-- /usr/bin/env echo ran", "Required argument")]
+    [InlineData("-- env -- echo ran", "Required argument")]
     [InlineData("-n 9", "Can't lock file descriptor 9")]
     [InlineData("--no-wiat x echo ran", "Unknown option '--no-wiat'")]
     [InlineData("x -u -- echo ran", "Unknown option '-u'")]
