@@ -21,6 +21,12 @@ if [ ! -d "$cache" ]; then
   cp global.json "$work/"
   sed -i 's|<LangVersion>latest<|<LangVersion>14<|; s|<TreatWarningsAsErrors>true<|<TreatWarningsAsErrors>false<|' \
     "$work/Directory.Build.props"
+  # Its runtime must not follow the SDK either.
+  sed -i 's|^</Project>|<ItemGroup>\
+    <KnownILCompilerPack Update="@(KnownILCompilerPack)" ILCompilerPackVersion="10.0.12" />\
+    <KnownRuntimePack Update="@(KnownRuntimePack)" LatestRuntimeFrameworkVersion="10.0.12" />\
+    <KnownFrameworkReference Update="@(KnownFrameworkReference)" LatestRuntimeFrameworkVersion="10.0.12" />\
+    </ItemGroup>&|' "$work/Directory.Build.targets"
   env -u CLUSTER_PROGRAMS -u CLUSTER_LOCKED_RESTORE "$work/packaging/build.sh" --only debian --out "$cache.new" >&2 9>&-
   mv "$cache.new" "$cache"
 fi
