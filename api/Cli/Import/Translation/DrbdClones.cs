@@ -24,12 +24,25 @@ internal static class DrbdClones
                 continue;
             }
 
+            XElement[] locations =
+                [.. pacemaker.Constraints.Where(each => each.Name == "rsc_location" && CibDocument.Text(each, "rsc") == id)];
+            if (Array.Find(locations, IsOfHandler) is { } outdated)
+            {
+                notes.ActionNeeded(
+                    cib.PlaceOf(outdated),
+                    CibDocument.Label(outdated),
+                    $"Pacemaker's handler has recorded that one node lacks the current data of {resource}.",
+                    "Let DRBD connect and resynchronize, which removes the constraint. Then import a new copy of the CIB.");
+                continue;
+            }
+
             notes.ActionNeeded(
                 cib.PlaceOf(clone),
                 CibDocument.Label(clone),
                 "The cluster only promotes and demotes DRBD, which must run on both nodes, and needs another fence-peer handler.",
                 $"Set the handler of {resource} as in 'An existing resource' on the manual's page on DRBD. Keep its disks.");
             uses.ForEach(use => RoleOf(use)?.Remove());
+            locations.DescendantsAndSelf().Attributes("role").Where(role => role.Value is "Master" or "Promoted").Remove();
             clone.Name = "primitive";
             clone.SetAttributeValue("class", "ocf");
             clone.SetAttributeValue("provider", "clusterd");
@@ -53,8 +66,15 @@ internal static class DrbdClones
         (SettingBag Pairs, string? Doubt)[] sets =
             [cib.Pairs(clone, Meta), cib.Pairs(primitive, Meta), cib.Pairs(primitive, "instance_attributes")];
         bool isPlain = sets.All(set => set.Doubt is null) && sets[..2].SelectMany(set => set.Pairs.All).All(IsUsual);
-        return isPlain ? sets[2].Pairs.Peek("drbd_resource")?.Value : null;
+
+        // The agent and DRBD's own units read only the default file.
+        return isPlain && sets[2].Pairs.Peek("drbdconf")?.Value is null or "/etc/drbd.conf"
+            ? sets[2].Pairs.Peek("drbd_resource")?.Value
+            : null;
     }
+
+    private static bool IsOfHandler(XElement location) =>
+        CibDocument.Text(location, "id")?.StartsWith("drbd-fence-by-handler", StringComparison.Ordinal) == true;
 
     private static bool IsUsual(Setting meta) => meta.Name switch
     {
