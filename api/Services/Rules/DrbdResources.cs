@@ -13,6 +13,12 @@ public static class DrbdResources
     /// <summary>Whether a service promotes the DRBD resource of this name.</summary>
     public static bool IsIn(ServiceSpec spec, string name) => spec.Resources?.Any(each => NameOf(each) == name) == true;
 
+    /// <summary>
+    /// Whether these resources can be stopped on a node that is cut off. DRBD freezes its writes there, so an unmount hangs, and
+    /// the failed stop gets the node fenced.
+    /// </summary>
+    public static bool CanStopWithoutQuorum(IEnumerable<ResourceSpec?> resources) => resources.All(each => each?.Agent != Agent);
+
     /// <summary>The condition that a resource brings with it; null if it is no DRBD resource.</summary>
     internal static ConditionSpec? ConditionOf(ResourceSpec resource) =>
         NameOf(resource) is { } name

@@ -130,6 +130,11 @@ public static class ServiceRules
             yield return ("noQuorumStopAfter", "needs 'noQuorum: stop'");
         }
 
+        if (spec.NoQuorum == ServiceQuorumPolicy.Stop && !DrbdResources.CanStopWithoutQuorum(spec.Resources ?? []))
+        {
+            yield return ("noQuorum", "must be 'keep' with DRBD, which freezes the writes of a node that is cut off");
+        }
+
         foreach (var fault in TimeFaults(("checkEvery", spec.CheckEveryMs), ("noQuorumStopAfter", spec.NoQuorumStopAfterMs)))
         {
             yield return fault;

@@ -131,6 +131,8 @@ internal sealed class ServiceTranslation(
         List<XElement> locations = [.. chain.SelectMany(each => _constraints.LocationsOf(each, ties))];
         var conditions = new CloneConditions(cib, notes);
         _ties.ClonesOf(chain).ForEach(conditions.AddClone);
+        bool stops = Equals(cluster.Settings["quorum.noQuorum"], "stop")
+            && DrbdResources.CanStopWithoutQuorum(members.Select(member => member.Spec));
         ServiceSpec spec = _constraints.Placed(chain, locations, members.Sum(member => member.Stickiness), conditions, notes) with
         {
             Stopped = Stopped(members, place, label, notes),
@@ -138,7 +140,7 @@ internal sealed class ServiceTranslation(
             Restarts = Restarts(members, place, label, notes),
             CheckEveryMs = members.Min(member => member.CheckEveryMs),
             OnStopFailure = OnStopFailure(members),
-            NoQuorum = Equals(cluster.Settings["quorum.noQuorum"], "stop") ? ServiceQuorumPolicy.Stop : ServiceQuorumPolicy.Keep,
+            NoQuorum = stops ? ServiceQuorumPolicy.Stop : ServiceQuorumPolicy.Keep,
         };
         if (ServiceRules.Faults(spec).ToList() is [var fault, ..])
         {

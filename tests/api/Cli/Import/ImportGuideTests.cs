@@ -114,7 +114,21 @@ public sealed class ImportGuideTests
 
         Assert.True(imported.Report.Contains(": g, a", StringComparison.Ordinal), imported.Report);
         Assert.Matches("agent=ocf:clusterd:drbd .*resource=r0", Flat(Services(imported)));
+        Assert.DoesNotContain("noQuorum", Flat(Services(imported)), StringComparison.Ordinal);
         imported.AssertNote(NoteKind.ActionNeeded, $"{kind} g", "fence-peer handler");
+    }
+
+    [Theory]
+    [InlineData("<rsc_location id='l' rsc='g' role='Promoted' node='n1' score='100'/>")]
+    [InlineData("<rsc_location id='l' rsc='g'><rule role='Master' score='100'>"
+        + "<expression attribute='#uname' operation='eq' value='n1'/></rule></rsc_location>")]
+    public void A_location_of_the_promoted_role_of_DRBD_places_the_service(string location)
+    {
+        const string OnPrimary = "<rsc_colocation rsc='a' with-rsc='g' with-rsc-role='Master' score='INFINITY'/>";
+
+        Imported imported = Tied(Primitive("") + Drbd("clone", primaries: 1), OnPrimary + location);
+
+        Assert.Matches(@"prefer\W+(0\W+)?n1", Flat(Services(imported)));
     }
 
     [Fact]
@@ -125,7 +139,9 @@ public sealed class ImportGuideTests
             + "<expression attribute='#uname' operation='ne' value='n1'/></rule></rsc_location>";
 
         Assert.Empty(Tied(Primitive("") + Drbd("clone", primaries: 2), OnPrimary).Result.Services);
-        Assert.Empty(Tied(Primitive("") + Drbd("clone", primaries: 1), OnPrimary + Fenced).Result.Services);
+        Imported outdated = Tied(Primitive("") + Drbd("clone", primaries: 1), OnPrimary + Fenced);
+        Assert.Empty(outdated.Result.Services);
+        Assert.Contains("lacks the current data of r0", outdated.Report, StringComparison.Ordinal);
     }
 
     [Fact]
