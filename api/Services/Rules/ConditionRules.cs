@@ -55,6 +55,13 @@ public static class ConditionRules
         }
     }
 
+    /// <summary>The command that explains an unmet condition which a resource has brought with it; null if none.</summary>
+    public static string? CheckOf(ServiceSpec spec, ServiceCondition report) =>
+        spec.Resources?.Select(DrbdResources.ConditionOf).OfType<ConditionSpec>()
+            .FirstOrDefault(each => report.Unmet?.Split(", ").Contains(each.Name) == true) is { Check: [_, ..] check }
+            ? string.Join(' ', check.Skip(1))
+            : null;
+
     /// <summary>All that must be met before a start.</summary>
     internal static ConditionSpec[] ConditionsOf(ServiceSpec spec) =>
         [.. spec.Conditions ?? [], .. spec.Resources!.Select(DrbdResources.ConditionOf).OfType<ConditionSpec>()];

@@ -49,7 +49,7 @@ internal static class ServiceAdvice
             service.Name,
             $"service {service.Name} runs where its clients may not reach it",
             service.Detail,
-            "restore the link or the condition on one of its nodes"),
+            Explain(service) ?? "restore the link or the condition on one of its nodes"),
         ServiceState.AwaitsFencing => Advice.Serious(
             AttentionCauses.ServiceWaiting,
             service.Name,
@@ -63,9 +63,17 @@ internal static class ServiceAdvice
             service.Detail,
             ServiceEdits.ReportOfHolder(service) is { Phase: ServicePhase.Starting, Restarts: > 0 }
                 ? Repair(service)
-                : "if that lasts, read 'journalctl -u cluster-services' on the nodes that are named"),
+                : Explain(service) ?? "if that lasts, read 'journalctl -u cluster-services' on the nodes that are named"),
         _ => null,
     };
+
+    // The output of a condition's check is in no log.
+    private static string? Explain(ServiceDocument service) => (
+        from report in service.Reports
+        where report.Current
+        let check = ConditionRules.CheckOf(service.Definition.Spec, report.Condition)
+        where check is not null
+        select $"for the reason, run on {report.Node}: {check}").FirstOrDefault();
 
     private static string Repair(ServiceDocument service) =>
         $"before you mount or start any part of it by hand, run: clusterctl service unmanage {service.Name}; "
@@ -91,7 +99,7 @@ internal static class ServiceAdvice
             service.Name,
             $"service {service.Name} would not work on {Advice.Few([.. unfit.Select(report => report.Node)])}",
             $"{unfit[0].Node} {ServicePlacement.Lack(unfit[0].Condition)}",
-            "restore that there, or leave the node out of the service's 'nodes'");
+            Explain(service) ?? "restore that there, or leave the node out of the service's 'nodes'");
     }
 
     private static AttentionDocument? Placement(ServiceDocument service) =>
