@@ -16,21 +16,34 @@ public sealed class DrbdAgentTests : IDisposable
     [InlineData("none", 1)]
     public async Task A_stop_needs_no_readable_configuration(string unusedMinor, int code)
     {
-        Install("no", unusedMinor);
+        Install(unusedMinor);
 
         Assert.Equal(code, await RunAsync("stop"));
-        Assert.Equal(code == 0 ? 7 : 0, await RunAsync("monitor"));
+        Assert.Equal(code == 0 ? 7 : 190, await RunAsync("monitor"));
     }
 
-    [Fact]
-    public async Task A_primary_whose_writes_are_frozen_is_degraded()
+    [Theory]
+    [InlineData("no", "Primary", "resource-and-stonith", 0)]
+    [InlineData("fencing", "Primary", "resource-and-stonith", 190)]
+    [InlineData("user", "Primary", "resource-and-stonith", 190)]
+    [InlineData("no", "Secondary", "resource-and-stonith", 190)]
+    [InlineData("no", "Primary", "dont-care", 190)]
+    public async Task A_primary_that_can_not_write_safely_is_degraded(string suspended, string volume, string fencing, int code)
     {
-        Install("fencing", "none");
+        ExecutableFile.Write(_tools["drbd-fence-peer"], "#!/bin/sh\n");
+        ExecutableFile.Write(_tools["drbdadm"], $"#!/bin/sh\necho {_tools["drbd-fence-peer"]}; echo {volume}/Secondary\n");
+        ExecutableFile.Write(_tools["drbdsetup"], $"""
+            #!/bin/sh
+            echo 'exists resource name:r0 role:Primary suspended:{suspended}'
+            echo '    fencing {fencing};'
+            """);
 
+        Assert.Equal(code, await RunAsync("monitor"));
+        File.Delete(_tools["drbd-fence-peer"]);
         Assert.Equal(190, await RunAsync("monitor"));
     }
 
-    private void Install(string suspended, string unusedMinor)
+    private void Install(string unusedMinor)
     {
         ExecutableFile.Write(_tools["drbdadm"], "#!/bin/sh\necho 'r1.res:3: Parse error' >&2; exit 10\n");
         ExecutableFile.Write(_tools["drbdsetup"], $"""
@@ -38,7 +51,7 @@ public sealed class DrbdAgentTests : IDisposable
             case "$*" in
               'events2 --now r0')
                 if [ -e '{_tools["demoted"]}' ]; then role=Secondary; else role=Primary; fi
-                echo "exists resource name:r0 role:$role suspended:{suspended}"
+                echo "exists resource name:r0 role:$role suspended:no"
                 echo 'exists device name:r0 volume:0 minor:3 disk:UpToDate' ;;
               'secondary {unusedMinor}') touch '{_tools["demoted"]}' ;;
               *) exit 11 ;;
