@@ -62,13 +62,16 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
             record = await SoleCopy.ReadAsync(api, resource, cancellation).ConfigureAwait(false);
             state = await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false);
             await UpdateAsync(record, resource, state, cancellation).ConfigureAwait(false);
-            record.RequireNoneElsewhere();
+            if (!state.IsInSync)
+            {
+                record.RequireNoneElsewhere();
+            }
         }
         catch (CliException error)
         {
             // A primary must not give its service up because the daemon restarts. One that was forced must not begin it.
             state ??= await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false);
-            if (!state.IsPrimary || (record is { Elsewhere: not null, IsHere: false } && !state.IsPeerUpToDate))
+            if (!state.IsPrimary || (record is { Elsewhere: not null, IsHere: false } && !state.IsInSync))
             {
                 throw;
             }
@@ -76,9 +79,15 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
             console.Error.WriteLine(Words.Safe($"warning: {error.Message}"));
         }
 
+        // A primary's own check reports wrong settings, which must not move its service.
+        if (state is { IsPrimary: false, IsWhole: true })
+        {
+            await DrbdState.ValidateAsync(resource, console, cancellation).ConfigureAwait(false);
+        }
+
         return state switch
         {
-            { IsUpToDate: true, IsPrimary: false, IsPeerUpToDate: false } when record is { IsCurrent: false } =>
+            { IsUpToDate: true, IsPrimary: false, IsInSync: false } when record is { IsCurrent: false } =>
                 $"The disk of {resource} is UpToDate here. Without quorum it is not known whether the peer has newer data.",
             { IsUpToDate: true } => $"This node has the current data of {resource}.",
             { IsWhole: true, IsConnected: false } when record is { IsHere: true, IsCurrent: true } =>
@@ -108,11 +117,15 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
                 }
             }
         }
-        else if (state.IsPeerUpToDate && record.IsHere)
+        else if (state.IsInSync && record.IsHere)
         {
             await record.ReleaseAsync(cancellation).ConfigureAwait(false);
         }
-        else if (state is { IsPrimary: true, IsUpToDate: true, IsPeerUpToDate: false } && !record.IsHere)
+        else if (state is { IsPrimary: true, IsInSync: true } && record is { IsHeldHere: true, Elsewhere: { } marked })
+        {
+            await record.DiscardAsync(marked, "drbd", cancellation).ConfigureAwait(false);
+        }
+        else if (state is { IsPrimary: true, IsUpToDate: true, IsInSync: false } && !record.IsHere)
         {
             // DRBD calls no handler for a peer that has left in order, or has lost its disk.
             await record.ClaimAsync(cancellation).ConfigureAwait(false);
@@ -164,17 +177,16 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
             return $"No other node is recorded as having newer data of {resource}. Nothing was changed.";
         }
 
-        if (record.ServiceOn(marked) is { } service)
+        if (record.ServiceOn(marked) is { Name: var service })
         {
             throw new CliException(
                 ExitCode.Refused, $"{marked.Name} holds service {service}, and may be writing to {resource}. Stop that first.");
         }
 
-        if (await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false) is
-            { IsUpToDate: true, IsPeerUpToDate: true })
+        if (await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false) is { IsInSync: true })
         {
             throw new CliException(
-                ExitCode.Refused, $"Both disks are UpToDate. Run 'clusterctl drbd check {resource}' on {marked.Name} instead.");
+                ExitCode.Refused, "Both disks are UpToDate, so nothing has to be given up. The service can start on this node.");
         }
 
         string warning = $"All that {marked.Name} has written to {resource} without this node will be lost.";

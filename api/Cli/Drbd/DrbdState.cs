@@ -23,7 +23,11 @@ internal sealed record DrbdState(
     /// <summary>The data is whole, but DRBD may not know whether the peer has newer data, as after a boot.</summary>
     public bool IsWhole => Disks.Length > 0 && Disks.All(disk => disk is UpToDate or "Consistent");
 
-    public bool IsPeerUpToDate => IsConnected && PeerDisks.Length > 0 && PeerDisks.All(disk => disk == UpToDate);
+    /// <summary>
+    /// Both disks have the same data. The peer's state alone does not show that: DRBD calls a stale disk UpToDate when it
+    /// connects to a node that has lost its own.
+    /// </summary>
+    public bool IsInSync => IsUpToDate && IsConnected && PeerDisks.Length > 0 && PeerDisks.All(disk => disk == UpToDate);
 
     /// <summary>Reads the output of <c>drbdsetup events2 --now</c>. A resource that is down has no disks.</summary>
     public static DrbdState Parse(string events)
@@ -49,6 +53,14 @@ internal sealed record DrbdState(
     /// <exception cref="CliException">DRBD does not answer.</exception>
     public static async Task<DrbdState> ReadAsync(string resource, CliConsole console, CancellationToken cancellation) =>
         Parse(await RunAsync("drbdsetup", ["events2", "--now", resource], console, cancellation).ConfigureAwait(false));
+
+    /// <summary>Has the agent check the settings that its start demands.</summary>
+    /// <exception cref="CliException">They are wrong.</exception>
+    public static Task ValidateAsync(string resource, CliConsole console, CancellationToken cancellation)
+    {
+        string agent = Path.Combine(console.Environment("OCF_ROOT") ?? "/usr/lib/ocf", "resource.d/clusterd/drbd");
+        return RunAsync(agent, ["validate-all", resource], console, cancellation);
+    }
 
     /// <summary>Runs one of DRBD's tools, and returns its output.</summary>
     /// <exception cref="CliException">It is missing, or has failed.</exception>

@@ -10,8 +10,10 @@ namespace Cluster.Api.Cli.Drbd;
 /// know whether that has written since, so the writer leaves a <em>mark</em>, which is a label of its own node.
 /// <para>
 /// Invariant: a node writes without its peer only while it has the mark, and has seen no other mark after it wrote its own. So
-/// two nodes never both write alone, and no node is promoted while another has the mark. Only the marked node removes its
-/// mark, after it has seen the peer current, and only if the mark is still the one that it read before that look.
+/// two nodes never both write alone. A mark is removed only if it is still the one that was read before a look at DRBD which has
+/// shown both disks current. The marked node may do that at any time. Its peer may not have noticed a broken connection yet, so
+/// it does that only as the primary that holds the service: DRBD has asked the marked node before the promotion (cl_wide_st_chg
+/// in drbd_state.c), and no node gets a mark while another holds the service.
 /// </para>
 /// </summary>
 /// <param name="api">This node's daemon.</param>
@@ -27,8 +29,13 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
     /// <summary>Another node that has a mark; null if there is none.</summary>
     public NodeDocument? Elsewhere => status.Nodes.FirstOrDefault(node => node != Own && node.Labels.ContainsKey(Label));
 
+    /// <summary>Whether this node holds a managed service on the disk.</summary>
+    public bool IsHeldHere => Holds(Own);
+
     /// <summary>Without quorum, this node may not have heard of a mark or of its removal.</summary>
     public bool IsCurrent => status.Quorum.Quorate;
+
+    private NodeDocument? OtherHolder => status.Nodes.FirstOrDefault(node => node != Own && Holds(node));
 
     private NodeDocument Own => status.Nodes.FirstOrDefault(node => node.Name == status.AnsweredBy)
         ?? throw new CliException(ExitCode.Refused, $"{status.AnsweredBy} is no node of the cluster.");
@@ -49,31 +56,31 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
     /// <exception cref="CliException">It may not.</exception>
     public async Task ClaimAsync(CancellationToken cancellation)
     {
-        RequireNoneElsewhere();
+        RequireNoRival();
 
         // A new value gives the node a new version, which voids a removal that is still on its way.
         await WriteAsync(Own, $"{DateTime.UtcNow:O}", cancellation).ConfigureAwait(false);
 
         // A write is answered when this daemon has applied it, and so all that came before it.
         SoleCopy after = await ReadAsync(api, resource, cancellation).ConfigureAwait(false);
-        if (after.Elsewhere is not null && !IsHere)
+        if ((after.Elsewhere ?? after.OtherHolder) is not null && !IsHere)
         {
             await after.ReleaseAsync(cancellation).ConfigureAwait(false);
         }
 
-        after.RequireNoneElsewhere();
+        after.RequireNoRival();
     }
 
     /// <summary>Removes this node's mark, unless it was written again since this was read.</summary>
     public Task ReleaseAsync(CancellationToken cancellation) => WriteAsync(Own, "", cancellation);
 
-    /// <summary>Removes another node's mark, on an operator's word.</summary>
+    /// <summary>Removes another node's mark, unless it was written again since this was read.</summary>
     public Task DiscardAsync(NodeDocument marked, string who, CancellationToken cancellation) =>
         WriteAsync(marked, "", cancellation, who);
 
     /// <summary>The service that a node holds on this disk, and may so be writing to; null if there is none.</summary>
-    public string? ServiceOn(NodeDocument node) => status.Services?
-        .FirstOrDefault(each => each.Node == node.Name && DrbdResources.IsIn(each.Definition.Spec, resource))?.Name;
+    public ServiceDocument? ServiceOn(NodeDocument node) =>
+        status.Services?.FirstOrDefault(each => each.Node == node.Name && DrbdResources.IsIn(each.Definition.Spec, resource));
 
     /// <exception cref="CliException">Another node has a mark.</exception>
     public void RequireNoneElsewhere()
@@ -82,8 +89,23 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"{other} has written to {resource} without this node. Let DRBD connect and resynchronize, with cluster-services "
-                + $"running on {other}. If that disk is lost, 'clusterctl drbd discard {resource}' gives its newer data up.");
+                $"{other} has written to {resource} without this node. Let DRBD connect and resynchronize. "
+                + $"If that disk is lost, 'clusterctl drbd discard {resource}' gives its newer data up.");
+        }
+    }
+
+    // An operator may promote either node of an unmanaged service.
+    private bool Holds(NodeDocument node) => ServiceOn(node) is { Definition.Unmanaged: not true };
+
+    // The holder may write alone before it has its mark, because DRBD calls no handler for a peer that has left in order.
+    private void RequireNoRival()
+    {
+        RequireNoneElsewhere();
+        if (OtherHolder is { } holder)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"{holder.Name} holds service {ServiceOn(holder)!.Name}, and may be writing to {resource}. Stop that first.");
         }
     }
 

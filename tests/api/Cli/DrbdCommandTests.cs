@@ -20,6 +20,8 @@ public sealed class DrbdCommandTests : IDisposable
             #!/bin/sh
             if [ "$1" = events2 ]; then cat '{_tools["events"]}'; else echo "$@" >> '{_tools["orders"]}'; fi
             """);
+        Directory.CreateDirectory(_tools["resource.d/clusterd"]);
+        ExecutableFile.Write(_tools["resource.d/clusterd/drbd"], $"#!/bin/sh\n! cat '{_tools["fault"]}' >&2\n");
     }
 
     private string[] Marked => [.. _cluster.Nodes.Where(node => node.Labels.ContainsKey(Mark)).Select(node => node.Name)];
@@ -56,6 +58,58 @@ public sealed class DrbdCommandTests : IDisposable
         Show("Secondary", "UpToDate", "UpToDate");
         Assert.Equal(0, await RunAsync("check"));
         Assert.Empty(Marked);
+    }
+
+    [Fact]
+    public async Task The_mark_stays_when_its_node_has_lost_its_disk()
+    {
+        Show("Primary", "UpToDate", "DUnknown", suspended: "fencing");
+        await RunAsync("fence-peer");
+
+        Show("Secondary", "Diskless", "UpToDate");
+
+        Assert.Equal(1, await RunAsync("check"));
+        Assert.Equal(["n1"], Marked);
+    }
+
+    [Theory]
+    [InlineData("Secondary", 1)]
+    [InlineData("Primary", 0)]
+    public async Task Settings_that_a_start_would_refuse_make_a_standby_no_candidate(string role, int code)
+    {
+        Show(role, "UpToDate", "UpToDate");
+        await File.WriteAllTextAsync(_tools["fault"], "r0 needs the handler", TestContext.Current.CancellationToken);
+
+        Assert.Equal(code, await RunAsync("check"));
+        Assert.Equal(code == 1, _error.Contains("r0 needs the handler", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("Primary", "n1", true)]
+    [InlineData("Primary", "n2", false)]
+    [InlineData("Secondary", "n1", false)]
+    public async Task A_node_in_sync_is_a_candidate_but_removes_its_peers_mark_only_as_the_primary_that_holds_the_service(
+        string role, string holder, bool removes)
+    {
+        Show(role, "UpToDate", "UpToDate");
+        RunServiceOn(holder);
+        MarkSecondNode();
+
+        Assert.Equal(0, await RunAsync("check"));
+        Assert.Equal(removes ? [] : ["n2"], Marked);
+    }
+
+    [Theory]
+    [InlineData("n1")]
+    [InlineData("n2")]
+    public async Task No_node_gets_the_mark_while_another_holds_the_service(string holder)
+    {
+        Show("Primary", "UpToDate", "Outdated");
+        RunServiceOn(holder);
+
+        await RunAsync("check");
+
+        Assert.Equal(holder == "n1" ? ["n1"] : [], Marked);
     }
 
     [Fact]
@@ -118,10 +172,7 @@ public sealed class DrbdCommandTests : IDisposable
         Show("Secondary", "UpToDate", situation == "in sync" ? "UpToDate" : "DUnknown");
         if (situation == "in use")
         {
-            Dictionary<string, string> parameters = new() { [DrbdResources.Parameter] = "r0" };
-            _cluster.RunWebService(new() { Agent = DrbdResources.Agent, Parameters = parameters });
-            _cluster.ReportWebService("n1", ServicePhase.Stopped);
-            _cluster.ReportWebService("n2", ServicePhase.Running);
+            RunServiceOn("n2");
         }
 
         _cluster.Quorate = situation != "no quorum";
@@ -187,6 +238,29 @@ public sealed class DrbdCommandTests : IDisposable
         var terminal = new Terminal($"unix:{_tools["none.sock"]}") { SearchPath = _tools.Path };
 
         Assert.Equal(code, await terminal.RunAsync("drbd", "check", "r0"));
+    }
+
+    [Fact]
+    public void A_service_with_DRBD_must_not_stop_without_quorum_and_names_its_check()
+    {
+        Dictionary<string, string> parameters = new() { [DrbdResources.Parameter] = "r0" };
+        ServiceSpec spec = new() { Resources = [new() { Name = "disk", Agent = DrbdResources.Agent, Parameters = parameters }] };
+
+        Assert.Empty(ServiceRules.Faults(spec));
+        Assert.Equal("noQuorum", Assert.Single(ServiceRules.Faults(spec with { NoQuorum = ServiceQuorumPolicy.Stop })).Key);
+        ServiceCondition report = new() { Phase = ServicePhase.Stopped, Revision = 1, Unmet = "gateway, disk-has-current-data" };
+        Assert.Equal("clusterctl drbd check r0", ConditionRules.CheckOf(spec, report));
+    }
+
+    private void RunServiceOn(string holder)
+    {
+        Dictionary<string, string> parameters = new() { [DrbdResources.Parameter] = "r0" };
+        _cluster.RunWebService(new() { Agent = DrbdResources.Agent, Parameters = parameters });
+        if (holder != "n1")
+        {
+            _cluster.ReportWebService("n1", ServicePhase.Stopped);
+            _cluster.ReportWebService(holder, ServicePhase.Running);
+        }
     }
 
     private void MarkSecondNode() =>

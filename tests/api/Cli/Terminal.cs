@@ -35,7 +35,7 @@ internal sealed class Terminal(string endpoint)
             Interactive,
             Colours,
             Width,
-            name => name == "CLUSTER_ENDPOINT" ? endpoint : name == "PATH" ? SearchPath : null,
+            name => name == "CLUSTER_ENDPOINT" ? endpoint : name is "PATH" or "OCF_ROOT" ? SearchPath : null,
             Height))
         .WaitAsync(TimeSpan.FromSeconds(60));
 
