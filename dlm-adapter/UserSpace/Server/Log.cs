@@ -137,6 +137,13 @@ internal static partial class Log
     public static partial void OrphansEnded(ILogger logger, int processId, string space);
 
     [LoggerMessage(
+        EventId = 4223,
+        Level = LogLevel.Warning,
+        Message = "Lock space {Space} will wait for this node if it falls silent, despite silent-node=set-aside, while process "
+            + "{ProcessId} has a session in lock space {Other} that would not survive a restart of lockd")]
+    public static partial void SetAsideSuspended(ILogger logger, string space, int processId, string other);
+
+    [LoggerMessage(
         EventId = 4229,
         Level = LogLevel.Warning,
         Message = "Still waiting for {What}; see 'clusterctl status' and the log of clusterd")]

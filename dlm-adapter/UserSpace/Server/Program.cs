@@ -144,6 +144,12 @@ internal static class Program
             };
             settings = spaces.Apply(parsed, settings);
             settings = clients.Apply(parsed, settings);
+            if (LockSpaceRules.FindConflict(settings) is { } conflict)
+            {
+                Console.Error.WriteLine(conflict);
+                return ExitUsage;
+            }
+
             return await RunAsync(settings, parsed.GetValue(stay), logLevel.Read(parsed), cancellation).ConfigureAwait(false);
         });
         return root;

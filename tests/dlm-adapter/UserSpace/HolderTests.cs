@@ -2,7 +2,6 @@ using Cluster.Client;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Protocol;
-using Cluster.Locks.UserSpace.Server;
 
 namespace Cluster.Locks.UserSpace.Tests;
 
@@ -165,21 +164,19 @@ public sealed class HolderTests
         await Eventually.Holds(() => node.Lockd.Hosts.Count(host => host.MayBeSetAside) == 2, "its return");
     }
 
-    [Theory]
-    [InlineData(LateHolder.Wait, true, true)]
-    [InlineData(LateHolder.Kill, true, false)]
-    [InlineData(LateHolder.Fence, true, false)]
-    [InlineData(LateHolder.Wait, false, false)]
-    public void Only_set_aside_without_killing_gives_up_a_session(LateHolder late, bool isSet, bool givesUp)
+    [Fact]
+    public async Task A_client_that_suspends_set_aside_from_another_lock_space_is_logged()
     {
-        LockdSettings settings = new()
-        {
-            ClientSocket = "",
-            Listen = new(0, 0),
-            Overrides = [new("s") { SetsAside = isSet, LateHolder = late }],
-        };
+        await using TrackedNode node = await TrackedNode.StartAsync(
+            settings => settings with { Spaces = ["s", "other"], Overrides = [new("other") { SetsAside = true }] });
+        await Eventually.Holds(() => node.Lockd.Hosts.Count(host => host.MayBeSetAside) == 2, "the consent");
 
-        Assert.Equal(givesUp, LockSpaceRules.Of(settings, "s").GivesUpSessions);
+        await using (await RawClient.GreetedAsync(node.Socket))
+        {
+            await Eventually.Holds(() => !node.Lockd.Hosts.Any(host => host.MayBeSetAside), "its withdrawal");
+        }
+
+        Assert.Equal(1, node.Logger.Count(4223));
     }
 
     [Fact]

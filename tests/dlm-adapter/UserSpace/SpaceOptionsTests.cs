@@ -99,6 +99,21 @@ public sealed class SpaceOptionsTests
         Server.Program.Command().Parse($"{Required} {option}").Errors,
         error => error.Message.Contains(rule, StringComparison.Ordinal));
 
+    [Theory]
+    [InlineData("--late-holder kill --per-space a:silent-node=set-aside")]
+    [InlineData("--per-space a:silent-node=set-aside,late-holder=fence")]
+    [InlineData("--per-space a:silent-node=set-aside --per-space b:late-holder=kill")]
+    public async Task Set_aside_is_refused_beside_a_policy_that_ends_late_holders(string options)
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(10));
+        Assert.Equal(2, await Server.Program.Command().Parse($"{Required} {options}").InvokeAsync(null, limit.Token));
+    }
+
+    [Theory]
+    [InlineData("--per-space a:silent-node=set-aside,late-holder=wait")]
+    [InlineData("--per-space a:silent-node=wait,late-holder=kill")]
+    public void Either_alone_is_accepted(string options) => Assert.Null(LockSpaceRules.FindConflict(Read(options)));
+
     private static LockdSettings Read(string line)
     {
         RootCommand root = [];

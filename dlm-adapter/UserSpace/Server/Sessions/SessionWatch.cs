@@ -72,11 +72,16 @@ internal sealed class SessionWatch(
         }
 
         // A lockd that is set aside in one lock space restarts in all, which must cost no client its session unasked (L5).
-        bool allSurvive = Array.TrueForAll(
-            open, each => each.SurvivesRestart || each.IsEnded || each.IsInDoubt || each.Served.Settings.GivesUpSessions);
+        Session? atRisk = Array.Find(
+            open, each => !(each.SurvivesRestart || each.IsEnded || each.IsInDoubt || each.Served.Settings.GivesUpSessions));
         foreach (ServedSpace space in spaces)
         {
-            space.Host.MayBeSetAside = allSurvive;
+            if (atRisk is not null && space is { Settings.SetsAside: true, Host.MayBeSetAside: true })
+            {
+                Log.SetAsideSuspended(logger, space.Host.Name, atRisk.Process.Id, atRisk.Space.Name);
+            }
+
+            space.Host.MayBeSetAside = atRisk is null;
             space.Record?.Change(static grants => grants.Trim());
         }
 

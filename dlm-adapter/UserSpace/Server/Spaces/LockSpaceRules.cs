@@ -15,9 +15,22 @@ internal sealed record LockSpaceRules(
     bool MovesTrees = true,
     bool SetsAside = false)
 {
-    /// <summary>The operator has chosen set-aside over the sessions that can't replay, whose end gets nothing killed.</summary>
-    public bool GivesUpSessions =>
-        this is { SetsAside: true, RequiredEvidence: > Evidence.LeaseExpired, Holders.Action: LateHolder.Wait };
+    /// <summary>The operator has chosen set-aside over the sessions that can't replay.</summary>
+    public bool GivesUpSessions => this is { SetsAside: true, RequiredEvidence: > Evidence.LeaseExpired };
+
+    /// <summary>
+    /// Why these settings can't be used together; null if they can. A lockd that was set aside restarts in all its lock spaces,
+    /// so a short pause of its node would get a paused client killed, or the node fenced (L5, L8).
+    /// </summary>
+    public static string? FindConflict(LockdSettings settings)
+    {
+        LateHolder ending = settings.Overrides.Select(each => each.LateHolder ?? LateHolder.Wait)
+            .Append(settings.Holders.Action).FirstOrDefault(each => each != LateHolder.Wait, LateHolder.Wait);
+        return ending != LateHolder.Wait && settings.Overrides.Any(each => each.SetsAside == true)
+            ? $"silent-node=set-aside can't be used beside late-holder={ending.ToString().ToLowerInvariant()} "
+                + "in any lock space, because a short pause of this node would end its paused clients. Remove one of the two."
+            : null;
+    }
 
     /// <summary>Applies the overrides that match, in their order.</summary>
     public static LockSpaceRules Of(LockdSettings settings, string space) => settings.Overrides
