@@ -70,9 +70,26 @@ internal static class BulkParts
         yield return new("resident", "lockd a minute after their release", Megabytes(rig), "MB", 150);
     }
 
-    // The files beside its socket are in /run, which is memory, and hardly count as resident.
-    private static double Megabytes(LockdRig rig) => rig.First.ReadUsage().Megabytes
-        + (new FileInfo(rig.Socket).Directory!.GetFiles($"{Path.GetFileName(rig.Socket)}?*").Sum(file => file.Length) / 1e6);
+    // The files beside its socket are in /run, which is memory. They count whole, and not again as mapped pages.
+    private static double Megabytes(LockdRig rig)
+    {
+        long bytes = new FileInfo(rig.Socket).Directory!.GetFiles($"{Path.GetFileName(rig.Socket)}?*").Sum(file => file.Length);
+        bool isCounted = false;
+        foreach (string line in File.ReadLines($"/proc/{rig.First.Id}/smaps"))
+        {
+            string[] words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            if (!words[0].EndsWith(':'))
+            {
+                isCounted = words[^1].StartsWith(rig.Socket, StringComparison.Ordinal);
+            }
+            else if (words[0] == "Rss:" && !isCounted)
+            {
+                bytes += 1024 * long.Parse(words[1], CultureInfo.InvariantCulture);
+            }
+        }
+
+        return bytes / 1e6;
+    }
 
     private static Task<Child> StartHolderAsync(LocksOptions options, LockdRig rig) =>
         Child.StartAsync(Environment.ProcessPath!, Command, rig.Socket, $"{options.Resources}");
