@@ -11,22 +11,14 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
 
     // On their way into a connection's buffer: taken together, written one by one without the gate. Only one moves at a time.
     private readonly QueuedFrame[] _moving = new QueuedFrame[64];
+    private volatile int _count;
     private bool _signalled;
     private bool _isCloseRequested;
     private long _bytes;
     private long _dropped;
 
     /// <summary>Frames that wait.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _frames.Count;
-            }
-        }
-    }
+    public int Count => _count;
 
     /// <summary>Bytes that wait.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
@@ -63,6 +55,8 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
                 _frames.Enqueue(frame);
                 _bytes += frame.Length;
             }
+
+            _count = _frames.Count;
         }
 
         return added;
@@ -75,7 +69,7 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
         {
             QueuedFrame[] all = [.. _frames];
             _frames.Clear();
-            _bytes = 0;
+            (_bytes, _count) = (0, 0);
             return all;
         }
     }
@@ -155,7 +149,7 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
     public int MoveTo(FrameConnection connection, int maxBytes)
     {
         int count = 0;
-        while (TakeSome(connection.BufferedBytes, maxBytes) is > 0 and int taken)
+        while (_count > 0 && TakeSome(connection.BufferedBytes, maxBytes) is > 0 and int taken)
         {
             count += taken;
             foreach (QueuedFrame frame in _moving.AsSpan(0, taken))
@@ -163,7 +157,7 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
                 frame.BufferTo(connection);
             }
 
-            Array.Clear(_moving, 0, taken);
+            _moving.AsSpan(0, taken).Clear();
         }
 
         return count;
@@ -180,6 +174,8 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
                 _bytes -= frame.Length;
                 bytes += FrameConnection.HeaderBytes + frame.Length;
             }
+
+            _count = _frames.Count;
         }
 
         return taken;
