@@ -51,21 +51,15 @@ public readonly struct ResourceName : IEquatable<ResourceName>, IComparable<Reso
         }
 
         ulong hash = 0xCBF29CE484222325UL;
-        int bytes = 0;
-        Span<byte> utf8 = stackalloc byte[4];
+        int bits = 0;
         foreach (char unit in text)
         {
-            if (unit >= 0x80)
-            {
-                return TryCreateWide(text, utf8, out name);
-            }
-
             hash = (hash ^ unit) * 0x100000001B3UL;
-            bytes++;
+            bits |= unit;
         }
 
         name = new ResourceName(text, Finish(hash));
-        return bytes <= MaxBytes;
+        return bits < 0x80 || TryCreateWide(text, out name);
     }
 
     /// <inheritdoc/>
@@ -101,9 +95,10 @@ public readonly struct ResourceName : IEquatable<ResourceName>, IComparable<Reso
     /// <summary>Whether <paramref name="left"/> does not sort before <paramref name="right"/>.</summary>
     public static bool operator >=(ResourceName left, ResourceName right) => left.CompareTo(right) >= 0;
 
-    private static bool TryCreateWide(string text, Span<byte> utf8, out ResourceName name)
+    private static bool TryCreateWide(string text, out ResourceName name)
     {
         name = default;
+        Span<byte> utf8 = stackalloc byte[4];
         ulong hash = 0xCBF29CE484222325UL;
         int bytes = 0;
         ReadOnlySpan<char> rest = text;

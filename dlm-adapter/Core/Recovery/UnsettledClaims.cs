@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -9,24 +8,22 @@ namespace Cluster.Locks.Mastering;
 /// </summary>
 internal sealed class UnsettledClaims(LockSpaceView view, RecoveryPeers peers, UnsettledTrees unsettled)
 {
-    private readonly GradualMap<LockId, StrongBox<int>> _depths = new();
-    private readonly StrongBox<int> _rootDepth = new(1);
+    private readonly GradualMap<LockId, Claim> _depths = new(static each => each.Id);
     private BlockList<(MemberId Owner, AdoptedLock Held, int Depth)> _kept = new();
 
     /// <summary>False for a claim on another tree.</summary>
     public bool TryKeep(MemberId owner, in AdoptedLock held)
     {
-        StrongBox<int>? above = null;
+        Claim? above = null;
         if (held.Parent == 0 ? !unsettled.Contains(held.Resource) : !_depths.TryGetValue(new(owner, held.Parent), out above))
         {
             return false;
         }
 
-        LockId id = new(owner, held.Number);
-        StrongBox<int> depth = above is null ? _rootDepth : new(above.Value + 1);
-        _depths.Remove(id);
-        _depths.Add(id, depth);
-        _kept.Add((owner, held, depth.Value));
+        Claim claim = new(new(owner, held.Number), (above?.Depth ?? 0) + 1);
+        _depths.Remove(claim.Id);
+        _depths.TryAdd(claim);
+        _kept.Add((owner, held, claim.Depth));
         return true;
     }
 
@@ -73,4 +70,6 @@ internal sealed class UnsettledClaims(LockSpaceView view, RecoveryPeers peers, U
         _kept = new();
         _depths.Clear();
     }
+
+    private sealed record Claim(LockId Id, int Depth);
 }

@@ -13,8 +13,8 @@ internal sealed class LocalLocks(int unpacked)
     // For each new lock, so that packing keeps up with asking.
     private const int LooksForOne = 2;
 
-    private readonly LargeMap<ulong, LocalLock> _locks = new();
-    private readonly LargeMap<ResourceName, Route> _routes = new();
+    private readonly LargeMap<ulong, LocalLock> _locks = new(static each => each.Number);
+    private readonly LargeMap<ResourceName, Route> _routes = new(static each => each.Name);
     private readonly PackedTable<PackedHold> _packed = new();
 
     // Where to look next for one that may be packed; null: at the first.
@@ -113,7 +113,7 @@ internal sealed class LocalLocks(int unpacked)
             .OfType<LocalLock>()
             .Where(local => local.Route == route);
 
-    public void AddRoute(Route added) => _routes.Add(added.Name, added);
+    public void AddRoute(Route added) => _routes.Add(added);
 
     public void RemoveRoute(Route removed) => _routes.Remove(removed.Name);
 
@@ -193,7 +193,7 @@ internal sealed class LocalLocks(int unpacked)
 
     private void Append(LocalLock added)
     {
-        _locks.Add(added.Number, added);
+        _locks.Add(added);
         added.Previous = Last;
         if (Last is null)
         {

@@ -129,7 +129,7 @@ internal sealed class OperationSender(
     /// <summary>Sends what has waited for a lookup or for the end of a move, in its order.</summary>
     public void SendWaiting(Route route)
     {
-        ulong[] waiting = [.. route.Waiting];
+        ReadOnlySpan<ulong> waiting = route.Waiting is [ulong only] ? stackalloc[] { only } : route.Waiting.ToArray();
         route.Waiting.Clear();
         foreach (ulong number in waiting)
         {
@@ -185,19 +185,13 @@ internal sealed class OperationSender(
     /// <summary>The directory's answer.</summary>
     public void OnMasterIs(ResourceName resource, MemberId master, ulong tokenFloor)
     {
-        // The directory counts on it, whether or not anybody here still wants the resource.
-        if (master == view.Self && !ownMaster.TryAddResource(resource, tokenFloor))
+        // The table shares the route's copy of the name.
+        Route? route = routes.Find(resource);
+        if (TakesAnswer(route?.Name ?? resource, master, tokenFloor) && route is not null)
         {
-            return; // it answers a move; a lookup that is under way is answered by itself
+            route.LookupUnderWay = false;
+            Follow(route, master);
         }
-
-        if (routes.Find(resource) is not { } route)
-        {
-            return;
-        }
-
-        route.LookupUnderWay = false;
-        Follow(route, master);
     }
 
     /// <summary>A peer's answer to a canvass. After the recovery, the directory has been asked in the usual way.</summary>
@@ -218,6 +212,11 @@ internal sealed class OperationSender(
             Follow(route, from);
         }
     }
+
+    // The directory counts on a new master, whether or not a user still wants the resource. False if it answers a move: a lookup
+    // that is under way is answered by itself.
+    private bool TakesAnswer(ResourceName resource, MemberId master, ulong tokenFloor) =>
+        master != view.Self || ownMaster.TryAddResource(resource, tokenFloor);
 
     // A master that is found during a recovery has not completed it, as far as this member knows.
     private void Follow(Route route, MemberId master)
@@ -309,7 +308,13 @@ internal sealed class OperationSender(
         MemberId member = directory.MemberFor(route.Name);
         if (member == view.Self)
         {
-            OnMasterIs(route.Name, directory.Answer(route.Name, view.Self), directory.TokenFloor);
+            MemberId master = directory.Answer(route.Name, view.Self);
+            if (TakesAnswer(route.Name, master, directory.TokenFloor))
+            {
+                route.LookupUnderWay = false;
+                Follow(route, master);
+            }
+
             return;
         }
 

@@ -6,6 +6,12 @@ namespace Cluster.Locks.Hosting;
 /// </summary>
 internal abstract class HostedLock
 {
+    // There may be millions, so a plain grant is kept in its parts, and all that few locks have is an object of its own.
+    private FencingToken _token;
+    private LockMode _mode;
+    private bool _isGranted;
+    private Extras? _extras;
+
     /// <summary>Where the lock stands; the host's.</summary>
     internal HostedLockState State { get; set; }
 
@@ -22,13 +28,24 @@ internal abstract class HostedLock
     internal bool IsPersistent { get; set; }
 
     /// <summary>What is held; null before the first grant. The host's.</summary>
-    internal LockGrant? Held { get; set; }
+    internal LockGrant? Held
+    {
+        get => _isGranted ? new LockGrant(_mode, _token, Demoted: false) : _extras?.Held;
+        set
+        {
+            (_isGranted, _mode, _token) = value is { IsPlain: true } plain ? (true, plain.Mode, plain.Token) : default;
+            if (_extras is not null || (value is not null && !_isGranted))
+            {
+                (_extras ??= new()).Held = _isGranted ? null : value;
+            }
+        }
+    }
 
     /// <summary>The lock that it is a sub-lock of; the host's.</summary>
-    internal HostedLock? Parent { get; set; }
+    internal HostedLock? Parent => _extras?.Parent;
 
     /// <summary>Its sub-locks, unless there never were any; the host's.</summary>
-    internal HashSet<HostedLock>? SubLocks { get; set; }
+    internal HashSet<HostedLock>? SubLocks => _extras?.SubLocks;
 
     /// <summary>The process whose orphan it may adopt; 0: any.</summary>
     internal virtual int AdoptsFrom => 0;
@@ -41,6 +58,18 @@ internal abstract class HostedLock
 
     /// <summary>Requested, and neither refused nor released since.</summary>
     internal bool Exists => State is not (HostedLockState.New or HostedLockState.Gone);
+
+    internal void Attach(HostedLock below)
+    {
+        (below._extras ??= new()).Parent = this;
+        ((_extras ??= new()).SubLocks ??= []).Add(below);
+    }
+
+    internal void Detach()
+    {
+        Parent?.SubLocks!.Remove(this);
+        _extras?.Parent = null;
+    }
 
     /// <summary>A request or conversion was granted.</summary>
     protected internal abstract void OnGranted(LockGrant held);
@@ -69,4 +98,11 @@ internal abstract class HostedLock
 
     /// <summary>The space has ended with this lock in it, or the lock alone is lost. The last report.</summary>
     protected internal abstract void OnLost(string reason);
+
+    private sealed class Extras
+    {
+        public LockGrant? Held;
+        public HostedLock? Parent;
+        public HashSet<HostedLock>? SubLocks;
+    }
 }

@@ -29,4 +29,7 @@ internal readonly record struct LockGrant(LockMode Mode, FencingToken Token, boo
 
     /// <summary>Whether that is to be relied on.</summary>
     public bool IsValueValid { get; init; }
+
+    /// <summary>Whether its mode and its token are all that there is to know.</summary>
+    public bool IsPlain => _valueOrRange is null && !Demoted && !IsValueValid;
 }

@@ -83,7 +83,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
             LockGrant grant = held.Held!.Value;
             held.Id = core.RecordGrant(held.Resource, grant.Mode, owner, grant.Token);
             core.Summary?.Remove(held.Resource); // The core has counted it again.
-            locks.Add(held.Id, held);
+            locks.Add(held);
         }
 
         Clear();
@@ -106,7 +106,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
             if (held.Id == default)
             {
                 held.Id = new LockId(core.Self, ulong.MaxValue - (ulong)at);
-                locks.Add(held.Id, held);
+                locks.Add(held);
             }
         }
 

@@ -14,7 +14,7 @@ internal sealed class UserLocks
     private const LockFlags OfOrphans = LockFlags.Persistent | LockFlags.Orphan;
 
     private readonly LockSpaceCore _core;
-    private readonly LargeMap<LockId, HostedLock> _locks = new();
+    private readonly LargeMap<LockId, HostedLock> _locks = new(static each => each.Id);
 
     public UserLocks(LockSpaceCore core, HostCounters counters, LockTableMutations orphanMutations = default)
     {
@@ -90,9 +90,9 @@ internal sealed class UserLocks
         asked.IsPersistent = (flags & LockFlags.Persistent) != 0;
         asked.State = HostedLockState.Requesting;
         asked.AskedAt = Counters.Waits.Now;
-        Attach(asked, parent);
+        parent?.Attach(asked);
         Counters.Waiting++;
-        _locks.Add(asked.Id, asked);
+        _locks.Add(asked);
         Tries.Begin(asked.Id, mode, flags & ~LockFlags.Persistent, terms, value: default);
     }
 
@@ -141,7 +141,8 @@ internal sealed class UserLocks
 
             LockId id = _core.Request(asked.Resource, terms.Mode, terms.Flags, Now, terms.Wait, asked.Parent?.Id ?? default);
             _locks.Remove(asked.Id);
-            _locks.Add(asked.Id = id, asked);
+            asked.Id = id;
+            _locks.Add(asked);
             return true;
         }
         catch (ArgumentException)
@@ -226,12 +227,12 @@ internal sealed class UserLocks
         IsEnded = true;
         Orphans.End();
         Unrecorded.HandOver(_locks);
-        foreach ((LockId id, HostedLock held) in _locks.Entries.OrderBy(each => each.Key.Number).ToArray())
+        foreach (HostedLock held in _locks.Values.OrderBy(each => each.Id.Number).ToArray())
         {
             held.OnLost(reason);
             if (held is HostedOrphan || !held.IsHeld)
             {
-                _locks.Remove(id); // no user acts on it
+                _locks.Remove(held.Id); // no user acts on it
             }
         }
 
@@ -249,7 +250,7 @@ internal sealed class UserLocks
         to.IsPersistent = true;
         from.State = HostedLockState.Gone;
         _locks.Remove(to.Id);
-        _locks.Add(to.Id, to);
+        _locks.Add(to);
     }
 
     public void Refuse(HostedLock asked, LockFailure failure, string why)
@@ -263,8 +264,7 @@ internal sealed class UserLocks
     {
         gone.State = HostedLockState.Gone;
         _locks.Remove(gone.Id);
-        gone.Parent?.SubLocks!.Remove(gone);
-        gone.Parent = null;
+        gone.Detach();
     }
 
     private static LockId ParentOf(HostedLock? parent, ResourceName resource) => parent switch
@@ -273,13 +273,4 @@ internal sealed class UserLocks
         { IsHeld: true } => parent.Id,
         _ => throw new ArgumentException($"a lock on {resource} was requested below a lock that is not held"),
     };
-
-    private static void Attach(HostedLock added, HostedLock? parent)
-    {
-        if (parent is not null)
-        {
-            added.Parent = parent;
-            (parent.SubLocks ??= []).Add(added);
-        }
-    }
 }

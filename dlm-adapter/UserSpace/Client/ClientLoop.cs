@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Transport.Polling;
 
 namespace Cluster.Locks.UserSpace.Client;
@@ -17,6 +18,13 @@ internal static class ClientLoop
     /// <exception cref="IOException">The process has no descriptor left.</exception>
     public static Stream Open(Socket socket) =>
         LazyInitializer.EnsureInitialized(ref s_loop, ref s_gate, static () => new SocketLoop(CollectGrants)).Open(socket);
+
+    /// <summary>The same for the connection of a session.</summary>
+    public static MessageConnection<ClientMessage, ServerMessage> OpenSession(Socket socket) =>
+        new(Open(socket), ServerMessage.Parser, new QueueBudget(ResumableConnection.MaxQueuedBytes))
+        {
+            TryReadPlain = new PlainReader().TryReadAnswer,
+        };
 
     private static LockOperation? CollectGrants(Action read)
     {

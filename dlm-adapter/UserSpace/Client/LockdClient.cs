@@ -74,8 +74,7 @@ public sealed partial class LockdClient : ILockSpace, IDisposable
         try
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).On(Lanes.Callers);
-            connection = new MessageConnection<ClientMessage, ServerMessage>(
-                ClientLoop.Open(socket), ServerMessage.Parser, new QueueBudget(ResumableConnection.MaxQueuedBytes));
+            connection = ClientLoop.OpenSession(socket);
             Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
             hello.CanResume = options.ReplayWindow != TimeSpan.Zero;
             hello.AnswersGlimpses = hello.TakesPressure = true;

@@ -13,7 +13,35 @@ internal ref struct FieldReader(ReadOnlySpan<byte> message)
 
     public readonly bool IsAtEnd => _rest.IsEmpty;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryRead(out ulong number)
+    {
+        if (_rest is [< 0x80 and var only, ..])
+        {
+            number = only;
+            _rest = _rest[1..];
+            return true;
+        }
+
+        return TryReadLong(out number);
+    }
+
+    /// <summary>Passes a tag of one or two bytes if it comes next.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TrySkip(int tag)
+    {
+        bool isNext = tag < 0x80
+            ? _rest is [var only, ..] && only == tag
+            : _rest is [var low, var high, ..] && low == (byte)(tag | 0x80) && high == tag >> 7;
+        if (isNext)
+        {
+            _rest = _rest[(tag < 0x80 ? 1 : 2)..];
+        }
+
+        return isNext;
+    }
+
+    private bool TryReadLong(out ulong number)
     {
         number = 0;
         int most = Math.Min(_rest.Length, MaxNumberBytes);

@@ -14,6 +14,9 @@ internal ref struct FieldWriter(Span<byte> place)
 
     private Span<byte> _rest = place;
 
+    /// <summary>How many bytes are left.</summary>
+    public readonly int Room => _rest.Length;
+
     /// <summary>How many bytes a number takes as a field.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int LengthOf(int field, ulong value) => value == 0 ? 0 : Bytes(Tag(field, 0)) + Bytes(value);
@@ -62,9 +65,15 @@ internal ref struct FieldWriter(Span<byte> place)
         if (!bytes.IsEmpty)
         {
             BeginMessage(field, bytes.Length);
-            bytes.CopyTo(_rest);
-            _rest = _rest[bytes.Length..];
+            Copy(bytes);
         }
+    }
+
+    /// <summary>Adds fields that are written already.</summary>
+    public void Copy(scoped ReadOnlySpan<byte> fields)
+    {
+        fields.CopyTo(_rest);
+        _rest = _rest[fields.Length..];
     }
 
     /// <summary>What follows, so many bytes, is a message within this one.</summary>
@@ -81,13 +90,14 @@ internal ref struct FieldWriter(Span<byte> place)
 
     private void Put(ulong value)
     {
+        Span<byte> rest = _rest;
         int at = 0;
         for (; value >= 0x80; value >>= 7)
         {
-            _rest[at++] = (byte)(value | 0x80);
+            rest[at++] = (byte)(value | 0x80);
         }
 
-        _rest[at++] = (byte)value;
-        _rest = _rest[at..];
+        rest[at++] = (byte)value;
+        _rest = rest[at..];
     }
 }

@@ -72,11 +72,11 @@ public sealed class SliceTests
     [Fact]
     public void A_map_finds_its_entries_while_it_fills_and_empties()
     {
-        GradualMap<ulong, string> map = new();
+        GradualMap<ulong, string> map = new(ulong.Parse);
         ulong[] keys = [.. Enumerable.Range(0, 20_000).Select(each => (ulong)each << 12)];
         for (int round = 0; round < 2; round++)
         {
-            Array.ForEach(keys, key => map.Add(key, $"{key}"));
+            Array.ForEach(keys, key => Assert.True(map.TryAdd($"{key}") && !map.TryAdd($"{key}")));
             new Random(round).Shuffle(keys);
             Assert.All(keys, key => Assert.True(map.Remove(key) == $"{key}" && !map.TryGetValue(key, out _)));
         }
@@ -86,7 +86,7 @@ public sealed class SliceTests
     public void A_large_map_equals_a_dictionary_while_it_crosses_its_limit_both_ways()
     {
         const int Keys = 2 * LargeMap<int, string>.FewEntries;
-        LargeMap<int, string> map = new();
+        LargeMap<int, string> map = new(int.Parse);
         Dictionary<int, string> model = [];
         Random random = new(1);
         foreach (int percentAdded in new[] { 90, 30, 90, 0, 0, 0, 60 })
@@ -100,13 +100,13 @@ public sealed class SliceTests
                     model.Remove(key);
                     map.Remove(key);
                 }
-                else if (model.TryAdd(key, $"{step}"))
+                else if (model.TryAdd(key, $"{key}"))
                 {
-                    map.Add(key, model[key]);
+                    map.Add(model[key]);
                 }
             }
 
-            Assert.Equal(model.OrderBy(each => each.Key), map.Entries.OrderBy(each => each.Key));
+            Assert.Equal(model.Values.Order(), map.Values.Order());
         }
 
         map.Clear();
@@ -117,9 +117,9 @@ public sealed class SliceTests
     public void A_walk_misses_no_entry_of_a_large_map_that_changes_meanwhile()
     {
         const int Entries = 2 * LargeMap<int, string>.FewEntries;
-        LargeMap<int, string> map = new();
+        LargeMap<int, string> map = new(int.Parse);
         int[] keys = [.. Enumerable.Range(0, Entries)];
-        Array.ForEach(keys, key => map.Add(key, $"{key}"));
+        Array.ForEach(keys, key => map.Add($"{key}"));
         new Random(1).Shuffle(keys);
         Queue<int> leaving = new(keys[..(Entries / 2)]);
         HashSet<string> seen = [];
@@ -128,16 +128,16 @@ public sealed class SliceTests
             if (seen.Add(value) && seen.Count % 2 == 0 && leaving.TryDequeue(out int key))
             {
                 map.Remove(key);
-                map.Add(key + Entries, "added");
+                map.Add($"{key + Entries}");
                 Assert.False(map.TryGetValue(key, out _));
             }
         }
 
-        Assert.Equal((Entries, Entries), (map.Count, map.Entries.Count()));
+        Assert.Equal((Entries, Entries), (map.Count, map.Values.Count()));
         Assert.All(keys[(Entries / 2)..], key =>
         {
             Assert.True(seen.Contains($"{key}") && map.TryGetValue(key, out string? found) && found == $"{key}");
-            Assert.Throws<InvalidOperationException>(() => map.Add(key, "again"));
+            Assert.Throws<InvalidOperationException>(() => map.Add($"{key}"));
         });
     }
 

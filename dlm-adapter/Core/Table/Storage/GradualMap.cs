@@ -4,7 +4,8 @@ namespace Cluster.Locks;
 
 /// <summary>
 /// A dictionary for millions of entries: it grows a little with each, and gives memory back as they go. The last entry takes the
-/// place of a removed one, so a walk from the last place to the first misses none, whatever changes meanwhile.
+/// place of a removed one, so a walk from the last place to the first misses none, whatever changes meanwhile. A value has its
+/// key in itself, and must keep it while it is here.
 /// </summary>
 internal sealed class GradualMap<TKey, TValue>
     where TKey : struct, IEquatable<TKey>
@@ -15,34 +16,42 @@ internal sealed class GradualMap<TKey, TValue>
     private const int SpareBlocks = 16;
 
     private readonly PlaceIndex _index;
-    private readonly List<KeyValuePair<TKey, TValue>[]> _blocks = [];
+    private readonly Func<TValue, TKey> _keyOf;
+    private readonly List<Entry[]> _blocks = [];
 
-    public GradualMap() => _index = new PlaceIndex(place => HashOf(At(place).Key));
+    public GradualMap(Func<TValue, TKey> keyOf) => (_keyOf, _index) = (keyOf, new(place => HashOf(keyOf(At(place)))));
 
     public int Count { get; private set; }
 
     /// <summary>Do not change the map meanwhile.</summary>
-    public IEnumerable<KeyValuePair<TKey, TValue>> Entries => Enumerable.Range(0, Count).Select(place => At(place));
+    public IEnumerable<TValue> Values => Enumerable.Range(0, Count).Select(place => At(place));
 
-    public ref KeyValuePair<TKey, TValue> At(int place) => ref _blocks[place >> BlockBits][place & (BlockSize - 1)];
+    public ref TValue At(int place) => ref _blocks[place >> BlockBits][place & (BlockSize - 1)].Value;
 
     public bool TryGetValue(TKey key, [NotNullWhen(true)] out TValue? value)
     {
         int place = Find(key);
-        value = place >= 0 ? At(place).Value : null;
+        value = place >= 0 ? At(place) : null;
         return value is not null;
     }
 
-    public void Add(TKey key, TValue value)
+    /// <summary>False if its key is here already.</summary>
+    public bool TryAdd(TValue value)
     {
-        Invariant.Check(Find(key) < 0, "a key is added once");
-        if (Count >> BlockBits == _blocks.Count)
+        TKey key = _keyOf(value);
+        if (Find(key) >= 0)
         {
-            _blocks.Add(new KeyValuePair<TKey, TValue>[BlockSize]);
+            return false;
         }
 
-        At(Count) = new(key, value);
+        if (Count >> BlockBits == _blocks.Count)
+        {
+            _blocks.Add(new Entry[BlockSize]);
+        }
+
+        At(Count) = value;
         _index.Add(Count++, HashOf(key));
+        return true;
     }
 
     /// <summary>Returns what was removed, if anything.</summary>
@@ -54,17 +63,17 @@ internal sealed class GradualMap<TKey, TValue>
             return null;
         }
 
-        TValue removed = At(place).Value;
+        TValue removed = At(place);
         _index.Remove(place, HashOf(key));
         if (place != --Count)
         {
-            uint hash = HashOf(At(Count).Key);
+            uint hash = HashOf(_keyOf(At(Count)));
             _index.Remove(Count, hash);
             At(place) = At(Count);
             _index.Add(place, hash);
         }
 
-        At(Count) = default;
+        At(Count) = null!;
         _index.Trim(Count);
         if (_blocks.Count > (Count >> BlockBits) + SpareBlocks)
         {
@@ -91,11 +100,17 @@ internal sealed class GradualMap<TKey, TValue>
     private int Find(TKey key)
     {
         int place = _index.First(HashOf(key));
-        while (place >= 0 && !At(place).Key.Equals(key))
+        while (place >= 0 && !_keyOf(At(place)).Equals(key))
         {
             place = _index.After(place);
         }
 
         return place;
+    }
+
+    // A reference to an element of an array of objects would cost a check of its type.
+    private struct Entry
+    {
+        public TValue Value;
     }
 }

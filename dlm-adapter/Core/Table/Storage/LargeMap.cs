@@ -6,19 +6,19 @@ namespace Cluster.Locks;
 /// A dictionary that usually has few entries, but may have millions. The first ones go into a plain dictionary, which is faster
 /// but grows in one step, and any others into a <see cref="GradualMap{TKey, TValue}"/>.
 /// </summary>
-internal sealed class LargeMap<TKey, TValue>
+internal sealed class LargeMap<TKey, TValue>(Func<TValue, TKey> keyOf)
     where TKey : struct, IEquatable<TKey>
     where TValue : class
 {
     public const int FewEntries = 16_384;
 
     private readonly Dictionary<TKey, TValue> _few = [];
-    private readonly GradualMap<TKey, TValue> _rest = new();
+    private readonly GradualMap<TKey, TValue> _rest = new(keyOf);
 
     public int Count => _few.Count + _rest.Count;
 
     /// <summary>Do not change the map meanwhile.</summary>
-    public IEnumerable<KeyValuePair<TKey, TValue>> Entries => _few.Concat(_rest.Entries);
+    public IEnumerable<TValue> Values => _few.Select(each => each.Value).Concat(_rest.Values);
 
     /// <summary>Misses no value that stays, whatever changes meanwhile. It may repeat one, or return one that has gone.</summary>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The order follows from the calls, and not from the hashes.")]
@@ -31,24 +31,19 @@ internal sealed class LargeMap<TKey, TValue>
 
         for (int place = _rest.Count - 1; place >= 0; place = Math.Min(place, _rest.Count) - 1)
         {
-            yield return _rest.At(place).Value;
+            yield return _rest.At(place);
         }
     }
 
     public bool TryGetValue(TKey key, [NotNullWhen(true)] out TValue? value) =>
         _few.TryGetValue(key, out value) || (_rest.Count > 0 && _rest.TryGetValue(key, out value));
 
-    public void Add(TKey key, TValue value)
+    public void Add(TValue value)
     {
-        if (_rest.Count == 0 && _few.Count < FewEntries)
-        {
-            Invariant.Check(_few.TryAdd(key, value), "a key is added once");
-        }
-        else
-        {
-            Invariant.Check(!_few.ContainsKey(key), "a key is added once");
-            _rest.Add(key, value);
-        }
+        bool isAdded = _rest.Count == 0 && _few.Count < FewEntries
+            ? _few.TryAdd(keyOf(value), value)
+            : !_few.ContainsKey(keyOf(value)) && _rest.TryAdd(value);
+        Invariant.Check(isAdded, "a key is added once");
     }
 
     public void Remove(TKey key)

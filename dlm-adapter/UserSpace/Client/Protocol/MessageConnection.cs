@@ -11,7 +11,7 @@ namespace Cluster.Locks.UserSpace.Protocol;
 /// </summary>
 internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     where TSend : IMessage<TSend>
-    where TReceive : IMessage<TReceive>
+    where TReceive : class, IMessage<TReceive>
 {
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
@@ -37,6 +37,9 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     /// <summary>Whether this end stopped <see cref="ReadAllAsync"/>: for a protocol error, a full queue or an abort.</summary>
     public bool IsFaulted => _isFaulted;
 
+    /// <summary>What <see cref="ReadAllAsync"/> tries before the parser; see <see cref="PlainReader"/>.</summary>
+    public Func<ReadOnlySpan<byte>, TReceive?>? TryReadPlain { get; init; }
+
     /// <summary>
     /// Queues a message. False when the connection is closed, or was cut off just now because too much waits or the message is
     /// longer than the protocol allows.
@@ -51,17 +54,25 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
             return false;
         }
 
+        Span<byte> encoded = length <= PlainWriter.MaxBytes ? stackalloc byte[length] : new byte[length];
+        message.WriteTo(encoded);
+        return TrySend(encoded);
+    }
+
+    /// <summary>The same for a message that is encoded already, and not too long.</summary>
+    public bool TrySend(ReadOnlySpan<byte> message)
+    {
         long queued = _sender.QueuedBytes;
-        if (!_budget.Allows(queued + length))
+        if (!_budget.Allows(queued + message.Length))
         {
             StopReading($"the other end does not read: {queued} bytes wait for it, which is the limit");
         }
 
-        return !_reading.IsCancellationRequested && _sender.TryAdd(message, length);
+        return !_reading.IsCancellationRequested && _sender.TryAdd(message);
     }
 
     /// <summary>Queues the one short message that says why the connection ends, even after it was cut off.</summary>
-    public void SendLast(TSend message) => _sender.TryAdd(message, message.CalculateSize());
+    public void SendLast(TSend message) => _sender.TryAdd(message.ToByteArray());
 
     /// <summary>The next message.</summary>
     /// <exception cref="IOException">The connection ended, or what arrived is no frame.</exception>
@@ -113,7 +124,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
                     return "the other end closed it";
                 }
 
-                if (!await handle(Parse(body)).ConfigureAwait(false))
+                if (!await handle(TryReadPlain?.Invoke(body.Span) ?? Parse(body)).ConfigureAwait(false))
                 {
                     return "closed normally";
                 }

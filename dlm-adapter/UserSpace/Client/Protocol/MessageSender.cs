@@ -1,6 +1,5 @@
 using Cluster.Transport;
 using Cluster.Transport.Polling;
-using Google.Protobuf;
 
 namespace Cluster.Locks.UserSpace.Protocol;
 
@@ -41,7 +40,7 @@ internal sealed class MessageSender
     public Task Done => _done.Task;
 
     /// <summary>False when it is closed, or a write has failed.</summary>
-    public bool TryAdd(IMessage message, int length)
+    public bool TryAdd(ReadOnlySpan<byte> message)
     {
         lock (_gate)
         {
@@ -50,8 +49,8 @@ internal sealed class MessageSender
                 return false;
             }
 
-            ChunkWithRoom(FrameConnection.HeaderBytes + length).Add(message, length);
-            Count(length + OverheadBytes);
+            ChunkWithRoom(FrameConnection.HeaderBytes + message.Length).Add(message);
+            Count(message.Length + OverheadBytes);
             if (_isWriting)
             {
                 return true;
@@ -165,13 +164,12 @@ internal sealed class MessageSender
         public int Length;
         public int Counted;
 
-        public void Add(IMessage message, int length)
+        public void Add(ReadOnlySpan<byte> message)
         {
-            Span<byte> body = Bytes.AsSpan(Length + FrameConnection.HeaderBytes, length);
-            message.WriteTo(body);
-            FrameConnection.WriteHeader(Bytes.AsSpan(Length), body);
-            Length += FrameConnection.HeaderBytes + length;
-            Counted += length + OverheadBytes;
+            FrameConnection.WriteHeader(Bytes.AsSpan(Length), message);
+            message.CopyTo(Bytes.AsSpan(Length + FrameConnection.HeaderBytes));
+            Length += FrameConnection.HeaderBytes + message.Length;
+            Counted += message.Length + OverheadBytes;
         }
     }
 }

@@ -80,7 +80,7 @@ internal sealed class ResumableConnection
     {
         if (_ledger is null)
         {
-            _connection.TrySend(message);
+            Write(message);
             return;
         }
 
@@ -94,7 +94,7 @@ internal sealed class ResumableConnection
             }
 
             _ledger.Sent(message);
-            _connection.TrySend(message);
+            Write(message);
         }
     }
 
@@ -158,6 +158,13 @@ internal sealed class ResumableConnection
 
     /// <summary>After <see cref="ReadAllAsync"/>.</summary>
     public ValueTask AbortAsync() => _connection.DisposeAsync();
+
+    private void Write(ClientMessage message)
+    {
+        Span<byte> plain = stackalloc byte[PlainWriter.MaxBytes];
+        int length = PlainWriter.TryWrite(message, plain);
+        _ = length > 0 ? _connection.TrySend(plain[..length]) : _connection.TrySend(message);
+    }
 
     private void Record(ServerMessage message)
     {
@@ -234,7 +241,7 @@ internal sealed class ResumableConnection
         try
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(_socketPath), deadline).On(Lanes.Library);
-            next = new Connection(ClientLoop.Open(socket), ServerMessage.Parser, new QueueBudget(MaxQueuedBytes));
+            next = ClientLoop.OpenSession(socket);
             return await ReplayAsync(ledger, next, deadline).On(Lanes.Library);
         }
         finally

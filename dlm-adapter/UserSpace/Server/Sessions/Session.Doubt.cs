@@ -73,9 +73,8 @@ internal sealed partial class Session
                 Operations = recorded.Operations,
                 IsAdoption = recorded.IsAdoption,
                 HasNoticeTimeout = recorded.HasNoticeTimeout,
-                Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, recorded.Resource.Text) ?? 0,
             };
-            _locks.TryAdd(recorded.Number, added);
+            _locks.TryAdd(added);
             client.CountLocks(1);
             Space.Step(Space.Users, (users, _) => record.Grants.Restore(users, added, parent, Adapt(recorded), entry.Protector));
             NoteIfAsking(added);

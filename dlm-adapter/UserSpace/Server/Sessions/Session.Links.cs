@@ -15,6 +15,9 @@ internal sealed partial class Session
     /// <summary>Null if the session ends with its connection.</summary>
     public SessionLinks? Links { get; private set; }
 
+    /// <summary>The place above its root resources; see <see cref="LockSeals"/>.</summary>
+    public ulong TopPlace { get; private set; }
+
     /// <summary>The session of a former lockd that this one replaces, if any.</summary>
     public Resume? Former { get; private set; }
 
@@ -27,13 +30,16 @@ internal sealed partial class Session
     /// <summary>The client waits for the next lockd, and is not sent <see cref="Ended"/>.</summary>
     public bool IsHandedOver => _isHandedOver;
 
+    /// <summary>Its link, if that takes encoded messages and <see cref="Send"/> would hold none back. Under the gate.</summary>
+    public StreamLink? DirectLink => _unrepeated is null ? _link as StreamLink : null;
+
     public static Refused Final(string reason) => new() { Reason = LockdProtocol.Cut(reason), IsFinal = true };
 
     /// <summary>Lets the session outlive its connection; before anything else is called.</summary>
     public void AllowResume(SpaceReplay replay, Resume? former)
     {
         (Replay, Former, Links) = (replay, former, new SessionLinks(this, replay.Window));
-        _topPlace = replay.Seals.PlaceOf(Process, Space.Name);
+        TopPlace = replay.Seals.PlaceOf(Process, Space.Name);
     }
 
     /// <summary>Whether a client that names this means this session. It names the former until it has read Replayed.</summary>

@@ -11,8 +11,6 @@ namespace Cluster.Locks.UserSpace.Server;
 /// </content>
 internal sealed partial class Session
 {
-    private ulong _topPlace;
-
     // Until the first recovery, if locks were restored.
     private Task? _mastered;
 
@@ -30,7 +28,7 @@ internal sealed partial class Session
 
         ReplayedLock[] restored = _wasAttached ? [] : [.. account.Where(each => each.Held is not null)];
         HolderTicket? ticket = null;
-        if (restored.Length > 0 && Replay!.RefusalOf(Former!.Member, _topPlace, restored) is { } reason)
+        if (restored.Length > 0 && Replay!.RefusalOf(Former!.Member, TopPlace, restored) is { } reason)
         {
             return Final(reason);
         }
@@ -48,7 +46,7 @@ internal sealed partial class Session
         // No message of the client is read meanwhile, so the session gets no new lock, and these need no gate.
         bool isSameSession = _wasAttached;
         HashSet<ulong> listed = [.. account.Select(each => each.Take.Lock)];
-        SessionLock[] unlisted = [.. _locks.Where(each => !listed.Contains(each.Key)).Select(each => each.Value)];
+        SessionLock[] unlisted = [.. _locks.Where(each => !listed.Contains(each.Number))];
         ReplayedLock? unknown = account.Find(each => each.Held is not null && !_locks.ContainsKey(each.Take.Lock));
         string? refusal = isSameSession && unknown is not null ? $"this session holds no lock {unknown.Take.Lock}" : null;
         List<TakeLock> requests = [];
@@ -141,7 +139,7 @@ internal sealed partial class Session
                 // Nothing of a refused replay stays here: the former member's registration protects all of it.
                 string reason = limits.RefusalOfLock(client, isAdoption: false, isReplay: true)
                     ?? $"lock {take.Lock} is not valid";
-                Array.ForEach([.. _locks.Select(each => each.Value)], ReleaseUnlisted);
+                Array.ForEach([.. _locks], ReleaseUnlisted);
                 return reason;
             }
 

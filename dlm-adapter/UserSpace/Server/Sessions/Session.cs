@@ -16,6 +16,9 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
 
     // At least those with a request or conversion in flight. Under the space's gate.
     private readonly HashSet<SessionLock> _asking = [];
+
+    // The latest owner, whose locks share one text. Under the space's gate.
+    private (string? Name, string? Qualified) _owner;
     private bool _goodbye;
 
     public ulong Number { get; } = number;
@@ -40,10 +43,10 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     public long LocksVisited => _locks.Visited;
 
     /// <summary>Whether the client has any lock, and not only asks for some.</summary>
-    public bool HoldsAny => _locks.Any(each => IsHeld(each.Value));
+    public bool HoldsAny => _locks.Any(IsHeld);
 
     /// <summary>Locks held.</summary>
-    public int Held => _locks.Count(each => IsHeld(each.Value));
+    public int Held => _locks.Count(IsHeld);
 
     public static ServerMessage ToFailed(ulong number, LockFailure failure, string text, Held? held = null) => new()
     {
@@ -64,13 +67,19 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         return new SessionEnd(_goodbye || IsDismissed, _goodbye ? "goodbye" : IsDismissed ? "dismissed" : reason);
     }
 
-    public void NoteAnswered(SessionLock answered) => _asking.Remove(answered);
+    public void NoteAnswered(SessionLock answered)
+    {
+        if (_asking.Count > 0) // An object's first hash code costs as much as the rest of a removal.
+        {
+            _asking.Remove(answered);
+        }
+    }
 
     public SessionLock? Forget(ulong lockNumber)
     {
         if (_locks.TryRemove(lockNumber, out SessionLock? removed))
         {
-            _asking.Remove(removed);
+            NoteAnswered(removed);
             Record?.Erase(removed);
             client.CountLocks(-1);
         }
@@ -137,8 +146,15 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     public static WaitTerms TermsOf(DeadlockTerms? terms, string? owner) => new(owner, terms?.Priority ?? 0, terms.ToInterval());
 
     // Two sessions may give their owners the same names.
-    private string? OwnerOf(string? name) =>
-        string.IsNullOrEmpty(name) ? null : $"{name} (process {Process.Id}, session {Number})";
+    private string? OwnerOf(string? name)
+    {
+        if (!string.IsNullOrEmpty(name) && name != _owner.Name)
+        {
+            _owner = (name, $"{name} (process {Process.Id}, session {Number})");
+        }
+
+        return string.IsNullOrEmpty(name) ? null : _owner.Qualified;
+    }
 
     private bool Handle(ClientMessage message)
     {
@@ -210,11 +226,10 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         }
 
         SessionLock added = new(this, request.Lock, request.FormerProcess);
-        added.Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, request.Resource) ?? 0;
         added.IsAdoption = ((LockFlags)request.Flags & LockFlags.Orphan) != 0;
         (added.Owner, added.Asked) = (request.Owner, range is null ? mode : LockMode.NL);
         added.HasNoticeTimeout = !request.NoNoticeTimeout;
-        if (!_locks.TryAdd(request.Lock, added))
+        if (!_locks.TryAdd(added))
         {
             throw new InvalidDataException($"lock number {request.Lock} is in use in this session; each lock needs a number of its own");
         }
@@ -227,8 +242,12 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         }
 
         WaitTerms terms = TermsOf(request.Deadlock, OwnerOf(request.Owner)) with { Range = range };
-        _asking.Add(added);
         Space.Request(added, resource, mode, flags, terms, parent);
+        NoteIfAsking(added);
+        if (_isEnded)
+        {
+            GiveUpRequests(); // The request has found the end of the lock space.
+        }
     }
 
     private void HandleRelease(ReleaseLock request)

@@ -43,9 +43,6 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
     /// <summary>Whether a blocking notice starts a deadline, where the lock space sets one.</summary>
     public bool HasNoticeTimeout { get; set; }
 
-    /// <summary>What its grants are sealed to; see <see cref="LockSeals"/>.</summary>
-    public ulong Place { get; set; }
-
     /// <summary>The session number under which it was listed, if that is not its session's.</summary>
     public uint? Alias => _rare?.Alias;
 
@@ -58,7 +55,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         if (session.Replay is { } replay)
         {
             held.ValueSequence = grant.Value.IsNone ? 0 : session.Space.Replay.ValueSequenceOf(this);
-            held.Seal = replay.Seals.SealOf(Place, held);
+            held.Seal = replay.Seals.SealOf(PlaceIn(replay.Seals), held);
         }
 
         return held;
@@ -111,7 +108,16 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         held = Record(held, Operations);
 
         // A session that has ended is about to give up this request, too.
-        if (!session.IsEnded)
+        if (session.IsEnded)
+        {
+            return;
+        }
+
+        if (held.IsPlain && session.DirectLink is { } link)
+        {
+            SendPlain(link, held);
+        }
+        else
         {
             session.Send(new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
         }
@@ -184,6 +190,18 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
             });
         }
     }
+
+    private void SendPlain(StreamLink link, LockGrant grant)
+    {
+        Span<byte> held = stackalloc byte[PlainWriter.MaxBytes], message = stackalloc byte[PlainWriter.MaxBytes];
+        held = held[..PlainWriter.WriteHeld(grant.Mode.ToWire(), grant.Token.Value, held)];
+        ulong seal = session.Replay?.Seals is { } seals ? seals.SealOf(PlaceIn(seals), held) : 0;
+        link.TrySend(message[..PlainWriter.WriteGranted(number, held, seal, message)]);
+    }
+
+    // What its grants are sealed to.
+    private ulong PlaceIn(LockSeals seals) =>
+        seals.PlaceOf((Parent as SessionLock)?.PlaceIn(seals) ?? session.TopPlace, Resource.Text);
 
     // The Python client of 0.8.0 had a session for each lock, so scripts end one lock by the session that is listed for it.
     private uint TakeAlias()

@@ -4,10 +4,10 @@ using System.Diagnostics.CodeAnalysis;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>A session's locks by number, for any thread. An enumeration may repeat a lock if others go meanwhile.</summary>
-internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock>>
+internal sealed class SessionLocks : IEnumerable<SessionLock>
 {
     private readonly Lock _gate = new();
-    private readonly GradualMap<ulong, SessionLock> _map = new();
+    private readonly GradualMap<ulong, SessionLock> _map = new(static each => each.Number);
 
     public int Count => _map.Count;
 
@@ -17,7 +17,7 @@ internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock
     public long Visited { get; private set; }
 
     /// <summary>Copied when the enumeration begins.</summary>
-    public IEnumerable<SessionLock> Values => this.Select(each => each.Value).Reverse();
+    public IEnumerable<SessionLock> Values => this.Reverse();
 
     public SessionLock? GetValueOrDefault(ulong number) => TryGetValue(number, out SessionLock? found) ? found : null;
 
@@ -31,17 +31,11 @@ internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock
         }
     }
 
-    public bool TryAdd(ulong number, SessionLock added)
+    public bool TryAdd(SessionLock added)
     {
         lock (_gate)
         {
-            if (_map.TryGetValue(number, out _))
-            {
-                return false;
-            }
-
-            _map.Add(number, added);
-            return true;
+            return _map.TryAdd(added);
         }
     }
 
@@ -54,7 +48,7 @@ internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock
         }
     }
 
-    public IEnumerator<KeyValuePair<ulong, SessionLock>> GetEnumerator()
+    public IEnumerator<SessionLock> GetEnumerator()
     {
         for (int place = int.MaxValue; Before(ref place) is { } entry;)
         {
@@ -64,7 +58,7 @@ internal sealed class SessionLocks : IEnumerable<KeyValuePair<ulong, SessionLock
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private KeyValuePair<ulong, SessionLock>? Before(ref int place)
+    private SessionLock? Before(ref int place)
     {
         lock (_gate)
         {

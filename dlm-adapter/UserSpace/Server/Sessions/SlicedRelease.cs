@@ -36,7 +36,7 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
 
         try
         {
-            _persistent = [.. locks.Select(each => each.Value).Where(each => each.IsPersistent).Distinct().Reverse()];
+            _persistent = [.. locks.Where(each => each.IsPersistent).Distinct().Reverse()];
             lock (space.Host.Gate)
             {
                 close(_persistent);
@@ -82,7 +82,7 @@ internal sealed class SlicedRelease(ServedSpace space, SessionLocks locks, Actio
         {
             space.Host.Users.Orphans.StopExpecting(_persistent);
             _orphaned.TrySetResult();
-            Array.ForEach([.. locks.Take(room).Select(each => each.Value)], release);
+            Array.ForEach([.. locks.Take(room)], release);
         }
     }
 }

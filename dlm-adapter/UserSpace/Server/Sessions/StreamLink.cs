@@ -8,11 +8,14 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <param name="stopReceiving">Makes the stream end after what has arrived.</param>
 internal sealed class StreamLink(Stream stream, QueueBudget queues, Action stopReceiving) : IClientLink
 {
-    private readonly MessageConnection<ServerMessage, ClientMessage> _connection = new(stream, ClientMessage.Parser, queues);
+    private readonly MessageConnection<ServerMessage, ClientMessage> _connection =
+        new(stream, ClientMessage.Parser, queues) { TryReadPlain = new PlainReader().TryReadRequest };
 
     public bool IsFaulted => _connection.IsFaulted;
 
     public bool TrySend(ServerMessage message) => _connection.TrySend(message);
+
+    public bool TrySend(ReadOnlySpan<byte> encoded) => _connection.TrySend(encoded);
 
     public void SendLast(ServerMessage message) => _connection.SendLast(message);
 

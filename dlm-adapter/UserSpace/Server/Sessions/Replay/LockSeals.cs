@@ -32,8 +32,11 @@ internal sealed class LockSeals(ReadOnlySpan<byte> key)
     {
         Span<byte> bytes = stackalloc byte[held.CalculateSize()];
         held.WriteTo(bytes);
-        return Hash(2, place, bytes);
+        return SealOf(place, bytes);
     }
+
+    /// <summary>The same for one that is encoded.</summary>
+    public ulong SealOf(ulong place, ReadOnlySpan<byte> held) => Hash(2, place, held);
 
     public bool IsGenuine(ulong place, Held held)
     {

@@ -6,7 +6,7 @@ namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
 /// SipHash-2-4 (Aumasson and Bernstein) of whole little-endian words. Every grant is sealed with it; the keyed hashes of .NET
-/// call into OpenSSL, which costs more than the grant.
+/// call into OpenSSL, which costs more than the grant. All is inlined, so that the state stays in registers.
 /// </summary>
 internal struct SipHash(ulong key0, ulong key1)
 {
@@ -16,6 +16,7 @@ internal struct SipHash(ulong key0, ulong key1)
     private ulong _v3 = key1 ^ 0x7465646279746573;
     private ulong _bytes;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(ulong word)
     {
         _v3 ^= word;
@@ -26,6 +27,7 @@ internal struct SipHash(ulong key0, ulong key1)
     }
 
     /// <summary>Adds the length, then the bytes, padded with zeros.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(ReadOnlySpan<byte> bytes)
     {
         Add((ulong)bytes.Length);
@@ -43,6 +45,7 @@ internal struct SipHash(ulong key0, ulong key1)
         Add(rest);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong Finish()
     {
         Add(_bytes << 56);
