@@ -8,6 +8,9 @@ internal sealed partial class ServiceRunner
 {
     private static readonly TimeSpan s_confirmRetry = TimeSpan.FromMilliseconds(500);
 
+    // Whether the service's writes may have been frozen at any time during the action under way.
+    private bool _mayHaveFrozen;
+
     /// <summary>Whether a resource that has not run here must wait until all nodes have probed this revision.</summary>
     private bool AwaitsProbes => _heldRound < _revision;
 
@@ -64,7 +67,7 @@ internal sealed partial class ServiceRunner
             IsLook = chain.Links[step.Index].IsStale,
             IsTakeover = service.Node == here.Host.Name && chain.Links[step.Index].Mark == ResourceMark.Unknown,
         };
-        _action = (step.Index, order, isEdit);
+        (_action, _mayHaveFrozen) = ((step.Index, order, isEdit), false);
         effects.Orders.Add(order);
     }
 
@@ -142,8 +145,10 @@ internal sealed partial class ServiceRunner
         _nextCheck = index < 0 ? 0 : _nextCheck;
         bool isDue = _nextCheck > 0 || here.Now >= _actedAt + CheckPause(service);
         bool isStartImminent = Conditions.IsClearing || (Inquiry.IsOpen && !chain.IsWhole);
-        return index >= 0 && isDue && !isStartImminent ? (index, ResourceAction.Check) : null;
+        return index >= 0 && isDue && !isStartImminent && !MayBeFrozen(here) ? (index, ResourceAction.Check) : null;
     }
+
+    private bool MayBeFrozen(Surroundings here) => here.WithoutLease is not null && DrbdResources.MayFreeze(_resources);
 
     private static int RunningFrom(ResourceChain chain, int first) => Enumerable.Range(0, chain.Count).Skip(first).FirstOrDefault(
         index => chain.Links[index] is { Mark: ResourceMark.Running, Role: not ResourceRole.Removed }, -1);

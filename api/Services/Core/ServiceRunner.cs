@@ -84,6 +84,7 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
         Conditions.Advance(service, here, effects);
         _failures.Forgive(service, Conditions.MeetsAll);
         _stopTimer.Advance(here.Now);
+        _mayHaveFrozen |= MayBeFrozen(here);
         if (holds && IsLeftAlone(service, here))
         {
             StandBack(service, here, effects);
@@ -174,6 +175,12 @@ internal sealed partial class ServiceRunner(SupervisorMutations mutations)
 
         _action = null;
         _result = null;
+        if (_mayHaveFrozen && result.Outcome != ResourceOutcome.Success && action.Order.Action == ResourceAction.Check
+            && chain.Links[action.Index].Mark == ResourceMark.Running)
+        {
+            return; // It is repeated when the node has its lease again.
+        }
+
         bool isStopping = action.Order.Action == ResourceAction.Stop || chain.IsVerifying(action.Index);
 
         // The definition was not validated for a node that may not run it, and its check may fail there for any reason.

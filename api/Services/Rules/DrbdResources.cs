@@ -14,10 +14,10 @@ public static class DrbdResources
     public static bool IsIn(ServiceSpec spec, string name) => spec.Resources?.Any(each => NameOf(each) == name) == true;
 
     /// <summary>
-    /// Whether these resources can be stopped on a node that is cut off. DRBD freezes its writes there, so an unmount hangs, and
-    /// the failed stop gets the node fenced.
+    /// Whether the writes of these resources may be frozen while their node has no quorum. Their checks and stops then hang, and
+    /// a stop that fails gets the healthy node fenced.
     /// </summary>
-    public static bool CanStopWithoutQuorum(IEnumerable<ResourceSpec?> resources) => resources.All(each => each?.Agent != Agent);
+    public static bool MayFreeze(IEnumerable<ResourceSpec?> resources) => resources.Any(each => each?.Agent == Agent);
 
     /// <summary>The condition that a resource brings with it; null if it is no DRBD resource.</summary>
     internal static ConditionSpec? ConditionOf(ResourceSpec resource) =>

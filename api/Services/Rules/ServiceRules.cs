@@ -130,7 +130,7 @@ public static class ServiceRules
             yield return ("noQuorumStopAfter", "needs 'noQuorum: stop'");
         }
 
-        if (spec.NoQuorum == ServiceQuorumPolicy.Stop && !DrbdResources.CanStopWithoutQuorum(spec.Resources ?? []))
+        if (spec.NoQuorum == ServiceQuorumPolicy.Stop && DrbdResources.MayFreeze(spec.Resources ?? []))
         {
             yield return ("noQuorum", "must be 'keep' with DRBD, which freezes the writes of a node that is cut off");
         }

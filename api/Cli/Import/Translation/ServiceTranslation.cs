@@ -132,7 +132,7 @@ internal sealed class ServiceTranslation(
         var conditions = new CloneConditions(cib, notes);
         _ties.ClonesOf(chain).ForEach(conditions.AddClone);
         bool stops = Equals(cluster.Settings["quorum.noQuorum"], "stop")
-            && DrbdResources.CanStopWithoutQuorum(members.Select(member => member.Spec));
+            && !DrbdResources.MayFreeze(members.Select(member => member.Spec));
         ServiceSpec spec = _constraints.Placed(chain, locations, members.Sum(member => member.Stickiness), conditions, notes) with
         {
             Stopped = Stopped(members, place, label, notes),
