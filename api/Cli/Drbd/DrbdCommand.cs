@@ -62,7 +62,9 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
             record = await SoleCopy.ReadAsync(api, resource, cancellation).ConfigureAwait(false);
             state = await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false);
             await UpdateAsync(record, resource, state, cancellation).ConfigureAwait(false);
-            if (!state.IsInSync)
+
+            // "In sync" may be out of date. A marked node that holds the service may be writing, and removes its mark itself.
+            if (state.IsWhole && (!state.IsInSync || record.IsHeldByMarked))
             {
                 record.RequireNoneElsewhere();
             }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Cluster.Api.Cli.Http;
+using Cluster.Api.Cli.Supervision;
 using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Drbd;
@@ -75,6 +76,8 @@ internal sealed record DrbdState(
                 .ConfigureAwait(false) switch
             {
                 { ExitCode: 0 } result => result.Output,
+                { Error: var error } when error.Split(ResourceRunner.ReasonPrefix) is [_, .., var reason] =>
+                    throw new CliException(ExitCode.Refused, reason.Trim()),
                 var other => throw new CliException(
                     ExitCode.Refused, $"{tool} {string.Join(' ', arguments)} has failed: {other?.Error.Trim() ?? "no answer"}"),
             };

@@ -29,8 +29,11 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
     /// <summary>Another node that has a mark; null if there is none.</summary>
     public NodeDocument? Elsewhere => status.Nodes.FirstOrDefault(node => node != Own && node.Labels.ContainsKey(Label));
 
-    /// <summary>Whether this node holds a managed service on the disk.</summary>
+    /// <summary>Whether this node holds a service on the disk.</summary>
     public bool IsHeldHere => Holds(Own);
+
+    /// <summary>Whether <see cref="Elsewhere"/> does.</summary>
+    public bool IsHeldByMarked => Elsewhere is { } marked && Holds(marked);
 
     /// <summary>Without quorum, this node may not have heard of a mark or of its removal.</summary>
     public bool IsCurrent => status.Quorum.Quorate;
@@ -94,8 +97,7 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
         }
     }
 
-    // An operator may promote either node of an unmanaged service.
-    private bool Holds(NodeDocument node) => ServiceOn(node) is { Definition.Unmanaged: not true };
+    private bool Holds(NodeDocument node) => ServiceOn(node) is not null;
 
     // The holder may write alone before it has its mark, because DRBD calls no handler for a peer that has left in order.
     private void RequireNoRival()

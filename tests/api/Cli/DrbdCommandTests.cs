@@ -78,10 +78,11 @@ public sealed class DrbdCommandTests : IDisposable
     public async Task Settings_that_a_start_would_refuse_make_a_standby_no_candidate(string role, int code)
     {
         Show(role, "UpToDate", "UpToDate");
-        await File.WriteAllTextAsync(_tools["fault"], "r0 needs the handler", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(_tools["fault"], "ocf-exit-reason:no handler", TestContext.Current.CancellationToken);
 
         Assert.Equal(code, await RunAsync("check"));
-        Assert.Equal(code == 1, _error.Contains("r0 needs the handler", StringComparison.Ordinal));
+        Assert.Equal(code == 1, _error.Contains("no handler", StringComparison.Ordinal));
+        Assert.DoesNotContain("ocf-exit-reason", _error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -97,6 +98,16 @@ public sealed class DrbdCommandTests : IDisposable
 
         Assert.Equal(0, await RunAsync("check"));
         Assert.Equal(removes ? [] : ["n2"], Marked);
+    }
+
+    [Fact]
+    public async Task A_standby_that_has_not_noticed_a_cut_is_no_candidate_beside_a_marked_holder()
+    {
+        Show("Secondary", "UpToDate", "UpToDate");
+        RunServiceOn("n2");
+        MarkSecondNode();
+
+        Assert.Equal(1, await RunAsync("check"));
     }
 
     [Theory]
