@@ -244,10 +244,6 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         WaitTerms terms = TermsOf(request.Deadlock, OwnerOf(request.Owner)) with { Range = range };
         Space.Request(added, resource, mode, flags, terms, parent);
         NoteIfAsking(added);
-        if (_isEnded)
-        {
-            GiveUpRequests(); // The request has found the end of the lock space.
-        }
     }
 
     private void HandleRelease(ReleaseLock request)

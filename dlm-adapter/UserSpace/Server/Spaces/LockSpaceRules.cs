@@ -28,7 +28,7 @@ internal sealed record LockSpaceRules(
             .Append(settings.Holders.Action).FirstOrDefault(each => each != LateHolder.Wait, LateHolder.Wait);
         return ending != LateHolder.Wait && settings.Overrides.Any(each => each.SetsAside == true)
             ? $"silent-node=set-aside can't be used beside late-holder={ending.ToString().ToLowerInvariant()} "
-                + "in any lock space, because a short pause of this node would end its paused clients. Remove one of the two."
+                + "in any option, because a short pause of this node would end its paused clients. Remove one of the two."
             : null;
     }
 
