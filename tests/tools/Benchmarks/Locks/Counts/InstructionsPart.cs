@@ -21,9 +21,9 @@ internal static class InstructionsPart
     // The directory of each lock space is on the node of that name. Lower a budget when a change has earned it.
     private static readonly (string What, string Space, bool IsNew, int Node, int Budget)[] s_paths =
     [
-        ("a known name", "n1", false, 0, 15_900),
-        ("a new name whose directory is here", "n1", true, 0, 25_100),
-        ("a new name whose directory is on a peer", "n2", true, 0, 54_400),
+        ("a known name", "n1", false, 0, 12_700),
+        ("a new name whose directory is here", "n1", true, 0, 21_600),
+        ("a new name whose directory is on a peer", "n2", true, 0, 51_500),
         ("that look-up, at the peer", "n2", true, 1, 30_100),
     ];
 
