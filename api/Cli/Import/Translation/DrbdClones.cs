@@ -11,6 +11,7 @@ namespace Cluster.Api.Cli.Import.Translation;
 internal static class DrbdClones
 {
     private const string Meta = "meta_attributes";
+    private const string DefaultFile = "/etc/drbd.conf";
 
     public static void Rewrite(CibDocument cib, PacemakerConfig pacemaker, Notes notes)
     {
@@ -18,9 +19,20 @@ internal static class DrbdClones
         {
             string? id = CibDocument.Text(clone, "id");
             List<XAttribute> uses = [.. pacemaker.Constraints.SelectMany(constraint => UsesOf(constraint, id))];
-            if (ResourceOf(cib, clone) is not { } resource || !uses.TrueForAll(IsOfPromoted)
+            if (ParametersOf(cib, clone) is not { } parameters || parameters.Peek("drbd_resource")?.Value is not { } resource
+                || !uses.TrueForAll(IsOfPromoted)
                 || !uses.Exists(use => use.Parent!.AncestorsAndSelf("rsc_colocation").Any()))
             {
+                continue;
+            }
+
+            if (parameters.Peek("drbdconf") is { Value: not DefaultFile } file)
+            {
+                notes.ActionNeeded(
+                    file.Place,
+                    file.Name,
+                    $"The agent and DRBD's own units read only {DefaultFile}.",
+                    $"Move {resource} to /etc/drbd.d, and remove the parameter. Then import a new copy of the CIB.");
                 continue;
             }
 
@@ -54,8 +66,8 @@ internal static class DrbdClones
         }
     }
 
-    /// <summary>The DRBD resource of a clone that runs, and has one primary and at most two copies; null for any other.</summary>
-    private static string? ResourceOf(CibDocument cib, XElement clone)
+    /// <summary>The parameters of a DRBD clone that runs, and has one primary and at most two copies; null for any other.</summary>
+    private static SettingBag? ParametersOf(CibDocument cib, XElement clone)
     {
         if (clone.Name.LocalName is not ("clone" or "master") || clone.Elements("primitive").ToList() is not [var primitive]
             || (CibDocument.Text(primitive, "provider"), CibDocument.Text(primitive, "type")) is not ("linbit", "drbd"))
@@ -66,11 +78,7 @@ internal static class DrbdClones
         (SettingBag Pairs, string? Doubt)[] sets =
             [cib.Pairs(clone, Meta), cib.Pairs(primitive, Meta), cib.Pairs(primitive, "instance_attributes")];
         bool isPlain = sets.All(set => set.Doubt is null) && sets[..2].SelectMany(set => set.Pairs.All).All(IsUsual);
-
-        // The agent and DRBD's own units read only the default file.
-        return isPlain && sets[2].Pairs.Peek("drbdconf")?.Value is null or "/etc/drbd.conf"
-            ? sets[2].Pairs.Peek("drbd_resource")?.Value
-            : null;
+        return isPlain ? sets[2].Pairs : null;
     }
 
     private static bool IsOfHandler(XElement location) =>

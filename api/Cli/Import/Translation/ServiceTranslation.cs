@@ -131,8 +131,17 @@ internal sealed class ServiceTranslation(
         List<XElement> locations = [.. chain.SelectMany(each => _constraints.LocationsOf(each, ties))];
         var conditions = new CloneConditions(cib, notes);
         _ties.ClonesOf(chain).ForEach(conditions.AddClone);
-        bool stops = Equals(cluster.Settings["quorum.noQuorum"], "stop")
-            && !DrbdResources.MayFreeze(members.Select(member => member.Spec));
+        bool stops = Equals(cluster.Settings["quorum.noQuorum"], "stop");
+        if (stops && DrbdResources.MayFreeze(members.Select(member => member.Spec)))
+        {
+            stops = false;
+            notes.Changed(
+                place,
+                label,
+                "It keeps running without quorum, because DRBD freezes its writes and a stop would hang.",
+                "Check that its clients can wait for those writes.");
+        }
+
         ServiceSpec spec = _constraints.Placed(chain, locations, members.Sum(member => member.Stickiness), conditions, notes) with
         {
             Stopped = Stopped(members, place, label, notes),

@@ -118,6 +118,19 @@ public sealed class ImportGuideTests
         imported.AssertNote(NoteKind.ActionNeeded, $"{kind} g", "fence-peer handler");
     }
 
+    [Fact]
+    public void DRBD_with_a_configuration_file_of_its_own_is_left_out_with_that_reason()
+    {
+        string clone = Drbd("clone", primaries: 1)
+            .Replace("</primitive>", $"{Set("instance_attributes", "drbdconf", "/etc/db.conf")}</primitive>");
+
+        Imported imported =
+            Tied(Primitive("") + clone, "<rsc_colocation rsc='a' with-rsc='g' with-rsc-role='Master' score='INFINITY'/>");
+
+        Assert.Empty(imported.Result.Services);
+        imported.AssertNote(NoteKind.ActionNeeded, "drbdconf", "/etc/drbd.conf");
+    }
+
     [Theory]
     [InlineData("<rsc_location id='l' rsc='g' role='Promoted' node='n1' score='100'/>")]
     [InlineData("<rsc_location id='l' rsc='g'><rule role='Master' score='100'>"
