@@ -148,7 +148,15 @@ internal sealed partial class ServiceRunner
         return index >= 0 && isDue && !isStartImminent && !MayBeFrozen(here) ? (index, ResourceAction.Check) : null;
     }
 
-    private bool MayBeFrozen(Surroundings here) => here.WithoutLease is not null && DrbdResources.MayFreeze(_resources);
+    private bool MayBeFrozen(Surroundings here)
+    {
+        if (Mutants.IsOn(mutations, SupervisorMutations.CheckFrozenDisk))
+        {
+            return false;
+        }
+
+        return here.WithoutLease is not null && DrbdResources.MayFreeze(_resources);
+    }
 
     private static int RunningFrom(ResourceChain chain, int first) => Enumerable.Range(0, chain.Count).Skip(first).FirstOrDefault(
         index => chain.Links[index] is { Mark: ResourceMark.Running, Role: not ResourceRole.Removed }, -1);

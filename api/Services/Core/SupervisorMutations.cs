@@ -47,4 +47,5 @@ public enum SupervisorMutations : long
     LeaveWithoutLook = 1L << 53,
     SkipOwnLook = 1L << 54,
     BlockOnBrokenStandby = 1L << 55,
+    CheckFrozenDisk = 1L << 56,
 }

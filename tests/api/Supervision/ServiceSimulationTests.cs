@@ -50,6 +50,7 @@ public sealed class ServiceSimulationTests
         [SupervisorMutations.LeaveWithoutLook] = "stale start",
         [SupervisorMutations.SkipOwnLook] = "stale start",
         [SupervisorMutations.BlockOnBrokenStandby] = "left down",
+        [SupervisorMutations.CheckFrozenDisk] = "disturbed",
     };
 
     public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];
@@ -79,6 +80,7 @@ public sealed class ServiceSimulationTests
         .. new ServiceStory(seed, mutations).Run(),
         .. new StopStory(seed, mutations).Run(),
         .. StandbyStory.Run(seed, mutations),
+        .. FrozenDiskStory.Run(seed, mutations),
         .. new CareStory(seed, mutations).Run(),
         .. new HandworkStory(seed, mutations).Run(),
         .. new AdminStory(seed, mutations).Run(),

@@ -63,31 +63,6 @@ public sealed partial class SupervisorTests
         Assert.Equal("Stopped Found Starting Running Stopping Blocked", string.Join(' ', Enum.GetNames<ServicePhase>()));
     }
 
-    [Theory]
-    [InlineData(DrbdResources.Agent, false)]
-    [InlineData("Filesystem", true)]
-    public void Checks_that_hang_without_quorum_stop_no_service_on_DRBD(string agent, bool stops)
-    {
-        ResourceSpec timed = new() { StopTimeoutMs = 8000, CheckTimeoutMs = 20_000 };
-        ResourceSpec[] resources = [timed with { Name = "ip", Agent = agent }, timed with { Name = "db", Agent = "pgsql" }];
-        ServiceSpec spec = ServiceRules.Normalized(new() { Prefer = ["n1"], Resources = resources });
-        _world.Apply(ServiceCommands.Define(_world.View, "web", spec, "ada", isForced: false)!);
-        AssertRunsOn("n1");
-        TakeActions();
-
-        // One check is under way when quorum goes.
-        N1.CheckNeedsMs = long.MaxValue;
-        _world.Run(12_000);
-        _world.NoQuorumUntil = _world.Now + 200_000;
-        _world.Run(199_000);
-        Assert.Equal(stops, TakeActions().Contains("stop", StringComparison.Ordinal));
-
-        N1.CheckNeedsMs = 0;
-        _world.Run(5000);
-        N1.Runs[1] = false;
-        Assert.True(stops || _world.Until(() => _world.Actions.Contains("n1 start db")), "the checks go on with quorum");
-    }
-
     [Fact]
     public void A_disk_that_is_a_moment_late_does_not_ban_the_preferred_node()
     {
