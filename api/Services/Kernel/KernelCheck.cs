@@ -38,8 +38,9 @@ internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)
     /// <summary>Whether a file system's disk is absent, and no earlier resource could attach or activate it.</summary>
     public bool LacksDisk(ResourceOrder order) =>
         IsMount(order.Resource) && !order.IsForeign
-        && order.Earlier.All(earlier => IsMount(earlier) || SharedResources.AddressOf(earlier) is not null)
         && order.Resource.Parameters?.GetValueOrDefault("device") is { } name
+        && order.Earlier.All(each =>
+            IsMount(each) || SharedResources.AddressOf(each) is not null || DrbdResources.MayOwn(each, name))
         && MountedDevice.IsAbsent(name, programs);
 
     /// <summary>What is left of a resource; null if nothing is, or if the kernel knows nothing of its kind.</summary>

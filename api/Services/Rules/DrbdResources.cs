@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Membership;
 
 namespace Cluster.Api.Planning.Supervision;
 
@@ -18,6 +19,14 @@ public static class DrbdResources
     /// a stop that fails gets the healthy node fenced.
     /// </summary>
     public static bool MayFreeze(IEnumerable<ResourceSpec?> resources) => resources.Any(each => each?.Agent == Agent);
+
+    /// <summary>Whether a label says that its node has the only current copy of one of a service's DRBD resources.</summary>
+    internal static bool IsMarkOf(ServiceSpec spec, string label) =>
+        NodeLabels.IsSoleCopy(label) && IsIn(spec, label[NodeLabels.SoleCopyPrefix.Length..]);
+
+    /// <summary>Whether this device is one of such a resource's, which a secondary has too.</summary>
+    internal static bool MayOwn(ResourceSpec resource, string device) =>
+        resource.Agent == Agent && device.StartsWith("/dev/drbd", StringComparison.Ordinal);
 
     /// <summary>The condition that a resource brings with it; null if it is no DRBD resource.</summary>
     internal static ConditionSpec? ConditionOf(ResourceSpec resource) =>

@@ -1,4 +1,5 @@
 using Cluster.Api.Cli.Supervision;
+using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using static Cluster.Api.Cli.Tests.Enclosure;
 
@@ -40,6 +41,9 @@ public sealed class OwnMountTests
 
         Assert.True(await IsMissingAsync(absent));
         Assert.False(await IsMissingAsync(absent with { Earlier = [Agent("LVM-activate").Resource] }));
+        ResourceSpec[] drbd = [new() { Agent = DrbdResources.Agent }];
+        Assert.False(await IsMissingAsync(absent with { Earlier = drbd }));
+        Assert.True(await IsMissingAsync(Mount("device=/dev/drbd147") with { IsStandby = true, Earlier = drbd }));
         Assert.False(await IsMissingAsync(Mount("device=/run/spare") with { IsStandby = true }));
         Assert.False(await IsMissingAsync(Mount("device=share", "fstype=virtiofs") with { IsStandby = true }));
 
