@@ -79,6 +79,10 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
             }
 
             console.Error.WriteLine(Words.Safe($"warning: {error.Message}"));
+            if (state.IsUpToDate)
+            {
+                return $"{resource} is primary and UpToDate here, but the cluster's record does not confirm that.";
+            }
         }
 
         // A primary's own check reports wrong settings, which must not move its service.
@@ -131,6 +135,10 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
         {
             // DRBD calls no handler for a peer that has left in order, or has lost its disk.
             await record.ClaimAsync(cancellation).ConfigureAwait(false);
+        }
+        else if (state.HasDisklessPeer && !record.IsHere)
+        {
+            await record.ClaimForHolderAsync(cancellation).ConfigureAwait(false);
         }
     }
 
@@ -188,7 +196,9 @@ internal sealed class DrbdCommand(CommonOptions common, CliConsole console)
         if (await DrbdState.ReadAsync(resource, console, cancellation).ConfigureAwait(false) is { IsInSync: true })
         {
             throw new CliException(
-                ExitCode.Refused, "Both disks are UpToDate, so nothing has to be given up. The service can start on this node.");
+                ExitCode.Refused,
+                "Both disks are UpToDate, so nothing has to be given up. "
+                + $"To remove the label, run 'clusterctl drbd check {resource}' on {marked.Name}.");
         }
 
         string warning = $"All that {marked.Name} has written to {resource} without this node will be lost.";

@@ -30,6 +30,9 @@ internal sealed record DrbdState(
     /// </summary>
     public bool IsInSync => IsUpToDate && IsConnected && PeerDisks.Length > 0 && PeerDisks.All(disk => disk == UpToDate);
 
+    /// <summary>Whether the peer could write only through this node.</summary>
+    public bool HasDisklessPeer => IsUpToDate && IsConnected && PeerDisks.Contains("Diskless");
+
     /// <summary>Reads the output of <c>drbdsetup events2 --now</c>. A resource that is down has no disks.</summary>
     public static DrbdState Parse(string events)
     {

@@ -13,7 +13,7 @@ namespace Cluster.Api.Cli.Drbd;
 /// two nodes never both write alone. A mark is removed only if it is still the one that was read before a look at DRBD which has
 /// shown both disks current. The marked node may do that at any time. Its peer may not have noticed a broken connection yet, so
 /// it does that only as the primary that holds the service: DRBD has asked the marked node before the promotion (cl_wide_st_chg
-/// in drbd_state.c), and no node gets a mark while another holds the service.
+/// in drbd_state.c), and no node gets a mark while another holds the service and has a disk to write to.
 /// </para>
 /// </summary>
 /// <param name="api">This node's daemon.</param>
@@ -21,6 +21,9 @@ namespace Cluster.Api.Cli.Drbd;
 /// <param name="status">What the daemon knew when this was made. Marks of other nodes may be missing.</param>
 internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument status)
 {
+    // A new value gives the node a new version, which voids a removal that is still on its way.
+    private static string NewMark => $"{DateTime.UtcNow:O}";
+
     private string Label => NodeLabels.SoleCopyPrefix + resource;
 
     /// <summary>Whether this node has a mark.</summary>
@@ -60,9 +63,7 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
     public async Task ClaimAsync(CancellationToken cancellation)
     {
         RequireNoRival();
-
-        // A new value gives the node a new version, which voids a removal that is still on its way.
-        await WriteAsync(Own, $"{DateTime.UtcNow:O}", cancellation).ConfigureAwait(false);
+        await WriteAsync(Own, NewMark, cancellation).ConfigureAwait(false);
 
         // A write is answered when this daemon has applied it, and so all that came before it.
         SoleCopy after = await ReadAsync(api, resource, cancellation).ConfigureAwait(false);
@@ -73,6 +74,13 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
 
         after.RequireNoRival();
     }
+
+    /// <summary>
+    /// Records that the holder, which has lost its disk, writes to this node's alone. Otherwise that disk would count as current
+    /// if it returned after this one has failed too.
+    /// </summary>
+    public Task ClaimForHolderAsync(CancellationToken cancellation) =>
+        OtherHolder is null || Elsewhere is not null ? Task.CompletedTask : WriteAsync(Own, NewMark, cancellation);
 
     /// <summary>Removes this node's mark, unless it was written again since this was read.</summary>
     public Task ReleaseAsync(CancellationToken cancellation) => WriteAsync(Own, "", cancellation);

@@ -26,6 +26,9 @@ public sealed record ServiceDocument
     /// <summary>Whether that node's supervisor runs. Without one the service runs on, unchecked.</summary>
     public bool Supervised { get; init; }
 
+    /// <summary>Its node, while only that has the current data of one of its DRBD resources; absent otherwise.</summary>
+    public string? SoleCopy { get; init; }
+
     /// <summary>Why it could not fail over or is not kept apart as asked, while it runs; absent if nothing is wrong.</summary>
     public string? PlacementProblem { get; init; }
 

@@ -169,6 +169,7 @@ public static class ServicePlacement
             _ when !HasChecked(service, report) => NotChecked,
             { Condition.Leaving: true } => "is stopping its services",
             { Condition.Unmet: not null } => Lack(report.Condition),
+            _ when service.SoleCopy is { } writer && writer != host.Name => $"lacks the data that {writer} has written alone",
             _ when rivals.Find(each => each.Node == host.Name || IsSparedOn(each, host.Name)) is { } rival =>
                 $"holds {rival.Name}, from which it is kept apart",
             _ => null,

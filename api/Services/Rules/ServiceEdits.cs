@@ -83,8 +83,8 @@ public static class ServiceEdits
         return kept.SequenceEqual(kept.Order());
     }
 
-    internal static bool IsStorage(ResourceSpec resource) =>
-        ServiceRules.SplitAgent(resource.Agent ?? "")?.Type is "Filesystem" or "LVM-activate" or "LVM" or "ZFS";
+    internal static bool IsStorage(ResourceSpec resource) => resource.Agent == DrbdResources.Agent
+        || ServiceRules.SplitAgent(resource.Agent ?? "")?.Type is "Filesystem" or "LVM-activate" or "LVM" or "ZFS";
 
     private static string Identity(ResourceSpec resource) => JsonSerializer.Serialize(
         resource with { StartTimeoutMs = null, StopTimeoutMs = null, CheckTimeoutMs = null }, ApiJson.Default.ResourceSpec);

@@ -22,7 +22,7 @@ public sealed class ServiceMask
     private static readonly HashSet<string> s_harmlessFields =
     [
         "agent", "changedAt", "detail", "moveTo", "name", "node", "nodes", "noQuorum", "onStopFailure", "phase", "prefer",
-        "link", "state", "unit", "unmet", "url", "who", "added", "apart", "placementProblem", "unusable",
+        "link", "state", "unit", "unmet", "url", "who", "added", "apart", "placementProblem", "unusable", "soleCopy",
     ];
 
     private readonly HashSet<string> _problems = [];

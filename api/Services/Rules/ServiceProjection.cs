@@ -95,7 +95,9 @@ public static class ServiceProjection
 
         GroupRecord? group = state.FindGroup(ServiceNames.GroupOf(saved.Name));
         GroupMember? unproven = group?.Departed.FirstOrDefault(each => !each.Clean)?.Member;
-        string? holder = (group?.Members.FirstOrDefault()?.Member ?? unproven)?.NodeName;
+        GroupMember? claim = group?.Members.FirstOrDefault()?.Member ?? unproven;
+        string? holder = claim?.NodeName;
+        string[] labels = [.. (claim is null ? null : state.FindNode(claim.Node))?.Labels.Keys ?? []];
         bool isCutOff = unproven is not null && state.FindNode(unproven.Node) is { State: NodeLifeState.Fenced };
         var (name, value, version, who, changedAt) = (saved.Name, saved.Value, saved.Version, saved.Who, saved.ChangedAtUnixMs);
         return () => Read(value, ApiJson.Default.ServiceDefinition) is not { } definition ? null : new ServiceDocument
@@ -108,6 +110,7 @@ public static class ServiceProjection
                 : $"{unproven.NodeName} may still run it",
             Node = holder,
             Supervised = hosts.Any(host => host.Name == holder && host.Supervisor is not null),
+            SoleCopy = labels.Any(label => DrbdResources.IsMarkOf(definition.Spec, label)) ? holder : null,
             Definition = definition,
             Version = version,
             Who = who,

@@ -23,6 +23,7 @@ public sealed class DrbdTests(DebianPackage package)
         [
             ("a hang", faults.HangAsync),
             ("a cut of the replication link, and then the loss of the primary", faults.CutReplicationAsync),
+            ("a failure of the primary's disk, while a backup reads the device", faults.LoseDiskAsync),
             ("a cut of all links", faults.CutAllAsync),
             ("a rolling reboot", faults.RebootBothAsync),
             ("a failure during a resynchronization", faults.BreakResyncAsync),
@@ -67,6 +68,10 @@ public sealed class DrbdTests(DebianPackage package)
         public async Task CutReplicationAsync(Server primary, Server secondary)
         {
             await pair.CutReplicationAsync();
+            await primary.ExpectAsync(
+                $"until clusterctl nodes show {primary.Name} | grep -q sole-copy; do sleep 0.2; done; "
+                    + $"! clusterctl service move db {secondary.Name} 2>&1",
+                "can't be moved");
             await pair.WritesAloneAsync(primary);
             await secondary.RequireSameBootAsync();
             await secondary.ExpectAsync("drbdadm dstate r0", "^UpToDate");
@@ -74,6 +79,21 @@ public sealed class DrbdTests(DebianPackage package)
             await LoseAsync(primary, secondary);
             await witness.WritesAsync(primary);
             await pair.HealReplicationAsync();
+        }
+
+        /// <summary>The service is unmanaged at first, so that only the secondary's check can have set the mark.</summary>
+        public async Task LoseDiskAsync(Server primary, Server secondary)
+        {
+            await primary.RunAsync($"""
+                systemd-run --unit backup sh -c 'exec sleep infinity < /dev/drbd0'
+                clusterctl service unmanage db
+                drbdadm detach --force r0
+                await shows sole-copy/r0 clusterctl nodes show {secondary.Name}
+                clusterctl service manage db
+                """);
+            await witness.WritesAsync(secondary);
+            await primary.RequireSameBootAsync();
+            await primary.RunAsync("if systemctl is-active backup; then exit 1; fi; drbdadm attach r0");
         }
 
         /// <summary>The node with the service goes first.</summary>

@@ -12,6 +12,7 @@ public sealed class DrbdCommandTests : IDisposable
 
     private readonly TemporaryFolder _tools = new();
     private readonly FakeCluster _cluster = new() { FeatureLevel = FeatureLevels.Rules };
+    private string _output = "";
     private string _error = "";
 
     public DrbdCommandTests()
@@ -111,16 +112,77 @@ public sealed class DrbdCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("n1")]
-    [InlineData("n2")]
-    public async Task No_node_gets_the_mark_while_another_holds_the_service(string holder)
+    [InlineData("n1", false)]
+    [InlineData("n2", false)]
+    [InlineData("n2", true)]
+    public async Task No_node_gets_the_mark_while_another_holds_the_service(string holder, bool isUnmanaged)
     {
         Show("Primary", "UpToDate", "Outdated");
         RunServiceOn(holder);
+        if (isUnmanaged)
+        {
+            ServiceList list = await _cluster.ReadServicesAsync(TestContext.Current.CancellationToken);
+            await _cluster.SubmitAsync(ServiceCommands.Unmanage(list.Services[0], "ada"), TestContext.Current.CancellationToken);
+            _cluster.ReportWebService(holder, ServicePhase.Running);
+        }
 
         await RunAsync("check");
 
         Assert.Equal(holder == "n1" ? ["n1"] : [], Marked);
+        Assert.Equal(holder == "n1", _output.Contains("current data", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("n2", false, "n1")]
+    [InlineData("n2", true, "n2")]
+    [InlineData(null, false, "")]
+    public async Task A_secondary_gets_the_mark_while_a_holder_without_a_disk_writes_through_it(
+        string? holder, bool isStale, string marked)
+    {
+        Show("Secondary", "UpToDate", "Diskless");
+        if (holder is not null)
+        {
+            RunServiceOn(holder);
+        }
+
+        if (isStale)
+        {
+            MarkSecondNode();
+        }
+
+        Assert.Equal(isStale ? 1 : 0, await RunAsync("check"));
+        Assert.Equal(marked, string.Concat(Marked));
+    }
+
+    [Fact]
+    public async Task The_mark_of_a_holder_bars_a_move_and_a_failover_before_the_standby_has_reported_it()
+    {
+        Show("Primary", "UpToDate", "DUnknown", suspended: "fencing");
+        RunServiceOn("n1");
+        await RunAsync("fence-peer");
+
+        ServiceList list = await _cluster.ReadServicesAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(ForecastOutcomes.Stops, Assert.Single(PlacementOutlook.Without(list, "n1")).Outcome);
+        Assert.Equal(1, await RunLineAsync(["service", "move", "web", "n2", "--who", "ada"]));
+        Assert.Contains("n2 lacks the data that n1 has written alone", _error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_force_takes_DRBD_from_under_a_mounted_file_system(bool isForced)
+    {
+        ResourceSpec disk = new() { Name = "disk", Agent = DrbdResources.Agent };
+        ResourceSpec files = new() { Name = "files", Agent = "ocf:heartbeat:Filesystem" };
+        RunServiceOn("n1");
+        ServiceList list = await _cluster.ReadServicesAsync(TestContext.Current.CancellationToken);
+        ServiceDocument web = list.Services[0];
+        ServiceSpec spec = web.Definition.Spec with { Resources = [disk, files] };
+        list = list with { Services = [web with { Definition = web.Definition with { Spec = spec } }] };
+
+        var edit = ServiceCommands.Define(list, "web", spec with { Resources = [files] }, "ada", isForced)!;
+
+        Assert.Equal(!isForced, edit.ServiceWrite.OnlyIfFree);
     }
 
     [Fact]
@@ -177,7 +239,7 @@ public sealed class DrbdCommandTests : IDisposable
     [Theory]
     [InlineData("no quorum", "Without quorum")]
     [InlineData("in use", "n2 holds service web")]
-    [InlineData("in sync", "Both disks are UpToDate")]
+    [InlineData("in sync", "'clusterctl drbd check r0' on n2")]
     public async Task No_data_is_given_up_unless_it_may_be_lost(string situation, string reason)
     {
         Show("Secondary", "UpToDate", situation == "in sync" ? "UpToDate" : "DUnknown");
@@ -290,12 +352,14 @@ public sealed class DrbdCommandTests : IDisposable
             """);
     }
 
-    private async Task<int> RunAsync(string verb, params string[] options)
+    private Task<int> RunAsync(string verb, params string[] options) => RunLineAsync(["drbd", verb, "r0", .. options]);
+
+    private async Task<int> RunLineAsync(string[] words)
     {
         await using ApiFixture api = await ApiFixture.StartAsync(_cluster);
         var terminal = new Terminal(api.Address.ToString()) { SearchPath = _tools.Path };
-        int code = await terminal.RunAsync(["drbd", verb, "r0", .. options]);
-        _error = terminal.Error;
+        int code = await terminal.RunAsync(words);
+        (_output, _error) = (terminal.Out, terminal.Error);
         return code;
     }
 }
