@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Cluster.Api.Cli.Http;
-using Cluster.Api.Cli.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Drbd;

@@ -1,6 +1,6 @@
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Membership;
 
 namespace Cluster.Api.Cli.Drbd;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Cluster.Api.Planning.Input;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Fencing;
 
 namespace Cluster.Api.Cli.Export;

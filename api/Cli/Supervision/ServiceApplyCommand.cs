@@ -7,7 +7,7 @@ using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Cli.Supervision;
 

@@ -4,7 +4,7 @@ using Cluster.Api.Cli.Commands.Nodes;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Supervision;

@@ -1,7 +1,7 @@
 using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Input;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Membership;
 using YamlDotNet.RepresentationModel;
 

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Cluster.Api.Cli.Commands;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Setup;
+using Cluster.Api.Supervision;
 using Cluster.Client;
 using Cluster.Fencing;
 using Cluster.Linux;

@@ -1,9 +1,9 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
-using Cluster.Api.Planning.Supervision;
-using Cluster.Consensus;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Settings;
+using Cluster.Api.Supervision;
+using Cluster.Consensus;
 using Cluster.Fencing.Watchdog;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;

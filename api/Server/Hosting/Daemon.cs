@@ -1,9 +1,9 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Joining;
 using Cluster.Api.Server.Telemetry;
+using Cluster.Api.Supervision;
 using Cluster.Consensus;
 using Cluster.Fencing;
 using Cluster.Fencing.Driver;

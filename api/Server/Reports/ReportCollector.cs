@@ -6,7 +6,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cluster.Api.Archive.Records;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
@@ -15,6 +14,7 @@ using Cluster.Api.Server.Hosting;
 using Cluster.Api.Server.Http.Endpoints;
 using Cluster.Api.Server.Metrics;
 using Cluster.Api.Server.Settings;
+using Cluster.Api.Supervision;
 using Cluster.Fencing.Driver;
 
 namespace Cluster.Api.Server.Reports;

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Http;
+using Cluster.Api.Supervision;
 using Cluster.Fencing;
 using Cluster.Membership;
 using Cluster.Runtime.Inspection;

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
+using Cluster.Api.Supervision;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Supervision;

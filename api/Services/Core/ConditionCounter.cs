@@ -1,6 +1,6 @@
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Times the checks of one condition, and counts them towards its fall and rise.</summary>
 /// <param name="order">The check.</param>

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>One check of a condition, which the shell is to carry out and answer. It runs beside all actions.</summary>
 /// <param name="Service">The service's name.</param>

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// A service's conditions and carriers on this node. The holder reports what it lacks, another node then passes all checks and

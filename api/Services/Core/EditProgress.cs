@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Carries out on the holder what <see cref="ServiceEdits"/> has recorded. An added or removed resource is started, stopped and

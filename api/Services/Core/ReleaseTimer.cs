@@ -1,6 +1,6 @@
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// How long a supervisor that stops for good waits to release its services. A node that still holds one can't leave, and would be

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
-using Mark = Cluster.Api.Planning.Supervision.ResourceMark;
+using Mark = Cluster.Api.Supervision.ResourceMark;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// What this node knows of each resource of a service, and which action comes next. A resource that may have run counts as

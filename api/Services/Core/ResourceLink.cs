@@ -1,6 +1,6 @@
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What this node knows of one resource in a <see cref="ResourceChain"/>.</summary>
 internal sealed class ResourceLink

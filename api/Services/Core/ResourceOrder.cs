@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// An action that the shell is to carry out and answer, once. It begins only after the service's previous action has ended or was

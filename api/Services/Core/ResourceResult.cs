@@ -1,4 +1,4 @@
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>The end of a <see cref="ResourceOrder"/>.</summary>
 /// <param name="Outcome">How it ended.</param>

@@ -1,4 +1,4 @@
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What a supervisor knows of its node's claim on a service. Only a confirmed claim allows a start (S11).</summary>
 internal enum ClaimState

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Where a service should run. Nodes that read different lists may disagree; the claim then decides.</summary>
 public static class ServicePlacement

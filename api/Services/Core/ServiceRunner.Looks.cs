@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <content>This node's part in a <see cref="CopyInquiry"/>, which every start follows.</content>
 internal sealed partial class ServiceRunner

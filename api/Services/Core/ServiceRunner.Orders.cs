@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <content>An operator's work on a running service: leaving it unmanaged, restarting it, and changing its resources.</content>
 internal sealed partial class ServiceRunner

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <content>Whether the service is to run on this node, whether the node claims it, and what it leaves alone.</content>
 internal sealed partial class ServiceRunner

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// One service on one node. Two rules keep it from running twice. A release is sent only while every resource is known to be

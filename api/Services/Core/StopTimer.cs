@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Times all tries to stop one resource. A stop has failed only if it was called and has used its whole timeout, in time that the

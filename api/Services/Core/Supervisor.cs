@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Runs the services of one node: a pure core that keeps nothing across its own restart. Call <see cref="Advance"/> after each

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What the shell is to do after <see cref="Supervisor.Advance"/>.</summary>
 public sealed class SupervisorEffects

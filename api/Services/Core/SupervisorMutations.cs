@@ -1,4 +1,4 @@
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Deliberate bugs that the simulation must catch; never set in production.</summary>
 [Flags]

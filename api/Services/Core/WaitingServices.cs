@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// What the other services that wait for a node mean for a choice of node. After an apply or a failure they are all claimed at

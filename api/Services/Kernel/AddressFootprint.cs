@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// An address on any interface and with any netmask; the agents look only where they would have put it. It is never removed,

@@ -2,7 +2,7 @@ using System.Globalization;
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// The Unix sockets that keep some mounts busy by being bound there. The kernel is asked for each socket's file, because its path

@@ -1,7 +1,7 @@
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Unmounts a resource on the host. New users can come faster than they are killed, so with SIGKILL it covers a mount with an

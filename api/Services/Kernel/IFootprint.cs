@@ -1,4 +1,4 @@
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What a running resource leaves in the kernel. Its calls may block, as on a stalled disk.</summary>
 internal interface IFootprint

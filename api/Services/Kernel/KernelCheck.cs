@@ -2,12 +2,11 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Compares a report of "stopped" with the kernel, and completes a stop that has left something behind.</summary>
 internal sealed class KernelCheck(ResourcePrograms programs, TextWriter log)

@@ -4,7 +4,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Reads this node's interfaces. The runtime's <c>NetworkInterface</c> also parses all routes for each of them, which takes

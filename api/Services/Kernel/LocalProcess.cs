@@ -1,7 +1,7 @@
 using System.Globalization;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>A process of this machine, which may exit at any time.</summary>
 internal sealed record LocalProcess(int Id, string Name, ulong StartTicks)

@@ -1,7 +1,7 @@
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// An empty, read-only mount that keeps new users out of a service's file system. The agent Filesystem would take it for the

@@ -2,7 +2,7 @@ using System.Globalization;
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>A line of proc_pid_mountinfo(5). A mount that <c>Follows</c> gets the mounts and unmounts of another.</summary>
 internal sealed record MountEntry(

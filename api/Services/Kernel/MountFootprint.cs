@@ -1,7 +1,7 @@
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// A file system on a block device, in any mount namespace or in none. The agent Filesystem sees only the host's mounts. This

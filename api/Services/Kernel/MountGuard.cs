@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using Cluster.Api.Cli.Output;
-using Cluster.Api.Planning.Supervision;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Keeps the agent Filesystem to its resource's own mount. The agent takes any mount on its folder for that. Its stop kills all

@@ -1,7 +1,7 @@
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// A mount namespace, also one without a process. A thread enters it for a few system calls, so no program of a container is run.

@@ -1,7 +1,6 @@
-using Cluster.Api.Planning.Supervision;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Tells a resource's mount from another file system on its folder, which the agent Filesystem can't. A mount is the resource's

@@ -1,4 +1,4 @@
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>The host's mounts that must go for one of them to go, and the processes that keep them busy.</summary>
 internal sealed class MountTree

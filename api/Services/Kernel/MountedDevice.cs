@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>The block device of a file system.</summary>
 internal sealed partial record MountedDevice(string Path, uint Major, uint Minor)

@@ -1,6 +1,6 @@
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// The processes of a unit, and the units that stop with it. <c>systemctl stop</c> does not wait for those units, and with

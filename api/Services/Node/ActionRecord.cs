@@ -3,7 +3,7 @@ using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// The file that names a service's action while it is under way. Without it a start that has outlived its supervisor, or its

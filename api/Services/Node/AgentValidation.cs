@@ -1,10 +1,9 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Calls an agent's <c>validate-all</c>. Agents assume that the earlier resources run: pgsql looks for its data folder, and Route

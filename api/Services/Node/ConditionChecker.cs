@@ -3,10 +3,9 @@ using System.ComponentModel;
 using System.Net;
 using System.Net.NetworkInformation;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Checks conditions and carriers on this node. Each check ends within its timeout.</summary>
 internal sealed class ConditionChecker(ResourcePrograms programs)

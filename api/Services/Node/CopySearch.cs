@@ -1,9 +1,8 @@
 using System.Text.Json;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Probes the resources of a service that is not stored yet, beside the supervisor's own actions.</summary>
 internal static class CopySearch

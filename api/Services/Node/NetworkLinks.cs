@@ -3,7 +3,7 @@ using System.Net;
 using Cluster.Client;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Which of this node's interfaces have a carrier. All services share one reading.</summary>
 internal sealed class NetworkLinks(Func<NetworkLinks.Link[]> read)

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Input;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What an OCF agent's action <c>meta-data</c> prints.</summary>
 internal sealed class OcfMetadata

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Gives a unit that systemd is starting or stopping, as for an operator's restart, the time to finish.</summary>
 internal sealed class PendingUnits

@@ -4,7 +4,7 @@ using Cluster.Consensus;
 using LateMember = Cluster.Membership.Protocol.LateMember;
 using ServiceNames = Cluster.Membership.ServiceNames;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// This supervisor's membership in the supervisors' group. It shows the node's consent and whether the supervisor works, and

@@ -2,11 +2,10 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Fencing;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>How agents, units and commands are called on this node, and what their answers mean.</summary>
 /// <param name="ocfRoot">The folder that holds <c>resource.d</c>.</param>

@@ -1,13 +1,12 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using Cluster.Api.Cli.Output;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Fencing;
 using Cluster.Linux;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Carries out one action of a service at a time. An action, and what it starts, outlives the supervisor.</summary>
 /// <param name="programs">What to run.</param>

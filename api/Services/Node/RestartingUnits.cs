@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Finds a unit that systemd keeps restarting by its <c>Restart=</c>, and that is therefore active at nearly every check. A

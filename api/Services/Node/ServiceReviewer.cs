@@ -2,12 +2,11 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Xml;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Fencing;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Answers whether this node could run a service. It starts nothing.</summary>
 internal sealed class ServiceReviewer(ResourcePrograms programs)

@@ -1,13 +1,13 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Cluster.Api.Cli;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
 using Cluster.Consensus;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>The shell of <see cref="Supervisor"/>. Other threads only post inputs, and one loop applies them.</summary>
 internal sealed class SupervisorLoop(

@@ -1,4 +1,4 @@
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What <c>systemctl show</c> prints of a unit.</summary>
 internal sealed class SystemdUnit(string name, string text)

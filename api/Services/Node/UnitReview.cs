@@ -1,7 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Judges whether a systemd unit can be a resource on this node.</summary>
 internal static class UnitReview

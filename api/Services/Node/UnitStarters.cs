@@ -1,4 +1,4 @@
-namespace Cluster.Api.Cli.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Asks systemd what would start a unit on a node that does not hold its service.</summary>
 internal static class UnitStarters

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Membership;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>When a holder without a supervisor is worth a fence: its service is stuck, and could run elsewhere (L8).</summary>
 public static class AbandonedServices

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Membership;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What makes the conditions of a service well-formed, and which checks follow from a service.</summary>
 public static class ConditionRules

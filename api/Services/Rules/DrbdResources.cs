@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Membership;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>The package's agent for DRBD. A node is a candidate for its service only while it has the current data.</summary>
 public static class DrbdResources

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Whether a fence would help a service that its holder can't stop (L8).</summary>
 public static class FenceBenefit

@@ -1,7 +1,7 @@
 using System.Net;
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Finds resources that can't work, or whose stop would take from a node what it needs itself.</summary>
 public static class HarmfulResources

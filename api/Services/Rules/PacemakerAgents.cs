@@ -1,4 +1,4 @@
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>The known agents that keep node attributes or promotion scores in Pacemaker, or need its clones.</summary>
 public static class PacemakerAgents

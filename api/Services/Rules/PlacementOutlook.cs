@@ -1,6 +1,7 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What an operator should know of where services could go, before a failure or a drain shows it.</summary>
 public static class PlacementOutlook

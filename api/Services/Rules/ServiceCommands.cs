@@ -2,7 +2,7 @@ using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Membership.Protocol;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>The log's commands for services. Their values are the API's documents, as JSON.</summary>
 public static class ServiceCommands

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Which changes of its resources a service takes while it runs. The definition records what was added and removed, so that the

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Membership.Protocol;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What the history says of services. The replicated state reads neither definitions nor reports.</summary>
 public static class ServiceNotes

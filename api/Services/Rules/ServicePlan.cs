@@ -1,6 +1,7 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What the nodes would stop, start or move for a new definition. Each step begins with its verb.</summary>
 public static class ServicePlan

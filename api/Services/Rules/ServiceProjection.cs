@@ -1,11 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Consensus;
 using Cluster.Membership;
 using SavedService = Cluster.Membership.Protocol.SavedService;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Copies the services out of the replicated state, as operators and supervisors read them.</summary>
 public static class ServiceProjection

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Membership;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>What makes a service well-formed, whichever node runs it. No message repeats a parameter's value.</summary>
 public static class ServiceRules

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Cluster.Api.Planning.Input;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Which parameters of a resource are likely to hold a secret. Few agents say so in their metadata.</summary>
 public static partial class ServiceSecrets

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Separates the product's own words about a service from what its programs were given or have printed.</summary>
 /// <remarks>Journals and the history outlast an upgrade, so the wording of every release stays listed.</remarks>

@@ -1,7 +1,7 @@
 using System.Net;
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>
 /// Finds a resource that is in two services, as after a rename or a copy. Each service would run it on a node of its own.

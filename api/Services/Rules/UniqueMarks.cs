@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Api.Planning.Supervision;
+namespace Cluster.Api.Supervision;
 
 /// <summary>Compares two resources of one agent by the parameters that its metadata marks as unique.</summary>
 internal static class UniqueMarks

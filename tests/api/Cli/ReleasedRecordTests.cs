@@ -3,9 +3,9 @@ using System.Text.Json;
 using Cluster.Api.Cli.Kubernetes;
 using Cluster.Api.Cli.Kubernetes.Workers;
 using Cluster.Api.Cli.Setup;
-using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
+using Cluster.Api.Supervision;
 using Cluster.Tests.DevCluster;
 
 namespace Cluster.Api.Cli.Tests;

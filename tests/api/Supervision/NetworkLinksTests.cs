@@ -1,5 +1,5 @@
 using System.Net;
-using Cluster.Api.Cli.Supervision;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Cli.Tests;
 

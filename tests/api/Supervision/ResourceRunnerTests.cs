@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Fencing;
 
 namespace Cluster.Api.Cli.Tests;

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Api.Supervision;
 using Cluster.Membership;
 
 namespace Cluster.Api.Cli.Tests;

@@ -1,6 +1,6 @@
-using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Api.Supervision;
 using Cluster.Fencing;
 
 namespace Cluster.Api.Cli.Tests;

@@ -1,6 +1,6 @@
 using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Cli.Tests;
 

@@ -1,4 +1,4 @@
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Planning.Tests;

@@ -1,4 +1,4 @@
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Planning.Tests;
 

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Planning.Tests;
 

@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 using Cluster.Api.Cli.Import.Sources;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Cli.Import.Translation;
 

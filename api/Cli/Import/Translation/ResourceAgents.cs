@@ -1,7 +1,7 @@
 using System.Xml.Linq;
 using Cluster.Api.Cli.Import.Sources;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Cli.Import.Translation;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Xml.Linq;
 using Cluster.Api.Cli.Import.Sources;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Fencing.Exec.Catalog;
 using Cluster.Membership;
 using static Cluster.Api.Cli.Import.Translation.ServiceRefusedException;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Xml.Linq;
 using Cluster.Api.Cli.Import.Sources;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using static Cluster.Api.Cli.Import.Translation.ServiceRefusedException;
 
 namespace Cluster.Api.Cli.Import.Translation;

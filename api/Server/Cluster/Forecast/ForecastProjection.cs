@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Http;
+using Cluster.Api.Supervision;
 using Cluster.Membership;
 using Protocol = Cluster.Membership.Protocol;
 

@@ -1,10 +1,10 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Membership.Protocol;
 using Microsoft.AspNetCore.Http.HttpResults;
 

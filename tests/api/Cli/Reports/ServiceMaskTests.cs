@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Cluster.Api.Cli.Reports;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Reports;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Api.Supervision;
 
 namespace Cluster.Api.Cli.Tests.Reports;
 

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
+using Cluster.Api.Supervision;
 using Cluster.Fencing;
 using Cluster.Fencing.Driver;
 using Cluster.Membership;

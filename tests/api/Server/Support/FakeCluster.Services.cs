@@ -1,5 +1,5 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 

@@ -1,5 +1,4 @@
-using Cluster.Api.Cli.Supervision;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using static Cluster.Api.Cli.Tests.Enclosure;
 
 namespace Cluster.Api.Cli.Tests;

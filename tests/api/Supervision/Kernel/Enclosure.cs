@@ -1,6 +1,5 @@
-using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Fencing;
 using Cluster.Tests.DevCluster;
 

@@ -1,4 +1,4 @@
-using Cluster.Api.Cli.Supervision;
+using Cluster.Api.Supervision;
 using static Cluster.Api.Cli.Tests.Enclosure;
 
 namespace Cluster.Api.Cli.Tests;
@@ -103,6 +103,6 @@ public sealed class LeftoverAddressTests
     private static string AddressesOf(string link) =>
         Shell($"ip -oneline address show dev {link} scope global | awk '{{ print $4 }}' | xargs");
 
-    private static Planning.Supervision.ResourceOrder Address(string ip, int prefix) =>
+    private static ResourceOrder Address(string ip, int prefix) =>
         Agent("IPaddr2", $"ip={ip}", $"cidr_netmask={prefix}", "nic=one");
 }

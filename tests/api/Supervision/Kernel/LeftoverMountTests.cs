@@ -1,5 +1,4 @@
-using Cluster.Api.Cli.Supervision;
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Tests.DevCluster;
 using static Cluster.Api.Cli.Tests.Enclosure;
 

@@ -1,4 +1,4 @@
-using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Supervision;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
