@@ -21,9 +21,6 @@ namespace Cluster.Api.Cli.Drbd;
 /// <param name="status">What the daemon knew when this was made. Marks of other nodes may be missing.</param>
 internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument status)
 {
-    // A new value gives the node a new version, which voids a removal that is still on its way.
-    private static string NewMark => $"{DateTime.UtcNow:O}";
-
     private string Label => NodeLabels.SoleCopyPrefix + resource;
 
     /// <summary>Whether this node has a mark.</summary>
@@ -60,27 +57,15 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
 
     /// <summary>Returns when this node may write alone. That needs quorum.</summary>
     /// <exception cref="CliException">It may not.</exception>
-    public async Task ClaimAsync(CancellationToken cancellation)
-    {
-        RequireNoRival();
-        await WriteAsync(Own, NewMark, cancellation).ConfigureAwait(false);
-
-        // A write is answered when this daemon has applied it, and so all that came before it.
-        SoleCopy after = await ReadAsync(api, resource, cancellation).ConfigureAwait(false);
-        if ((after.Elsewhere ?? after.OtherHolder) is not null && !IsHere)
-        {
-            await after.ReleaseAsync(cancellation).ConfigureAwait(false);
-        }
-
-        after.RequireNoRival();
-    }
+    public Task ClaimAsync(CancellationToken cancellation) => ClaimAsync(each => each.OtherHolder, cancellation);
 
     /// <summary>
     /// Records that the holder, which has lost its disk, writes to this node's alone. Otherwise that disk would count as current
     /// if it returned after this one has failed too.
     /// </summary>
+    /// <exception cref="CliException">Another node has a mark, or there is no quorum.</exception>
     public Task ClaimForHolderAsync(CancellationToken cancellation) =>
-        OtherHolder is null || Elsewhere is not null ? Task.CompletedTask : WriteAsync(Own, NewMark, cancellation);
+        OtherHolder is null ? Task.CompletedTask : ClaimAsync(_ => null, cancellation);
 
     /// <summary>Removes this node's mark, unless it was written again since this was read.</summary>
     public Task ReleaseAsync(CancellationToken cancellation) => WriteAsync(Own, "", cancellation);
@@ -107,15 +92,32 @@ internal sealed class SoleCopy(ApiClient api, string resource, ClusterDocument s
 
     private bool Holds(NodeDocument node) => ServiceOn(node) is not null;
 
-    // The holder may write alone before it has its mark, because DRBD calls no handler for a peer that has left in order.
-    private void RequireNoRival()
+    // A writer may write alone before it has its mark, because DRBD calls no handler for a peer that has left in order.
+    private async Task ClaimAsync(Func<SoleCopy, NodeDocument?> writerIn, CancellationToken cancellation)
+    {
+        RequireNoRival(writerIn(this));
+
+        // A new value gives the node a new version, which voids a removal that is still on its way.
+        await WriteAsync(Own, $"{DateTime.UtcNow:O}", cancellation).ConfigureAwait(false);
+
+        // A write is answered when this daemon has applied it, and so all that came before it.
+        SoleCopy after = await ReadAsync(api, resource, cancellation).ConfigureAwait(false);
+        if ((after.Elsewhere ?? writerIn(after)) is not null && !IsHere)
+        {
+            await after.ReleaseAsync(cancellation).ConfigureAwait(false);
+        }
+
+        after.RequireNoRival(writerIn(after));
+    }
+
+    private void RequireNoRival(NodeDocument? writer)
     {
         RequireNoneElsewhere();
-        if (OtherHolder is { } holder)
+        if (writer is not null)
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"{holder.Name} holds service {ServiceOn(holder)!.Name}, and may be writing to {resource}. Stop that first.");
+                $"{writer.Name} holds service {ServiceOn(writer)!.Name}, and may be writing to {resource}. Stop that first.");
         }
     }
 

@@ -256,10 +256,17 @@ public sealed class DrbdCommandTests : IDisposable
         Assert.Equal(["n2"], Marked);
     }
 
-    [Fact]
-    public async Task Of_two_claims_at_once_the_later_is_withdrawn()
+    [Theory]
+    [InlineData("fence-peer", "DUnknown")]
+    [InlineData("check", "Diskless")]
+    public async Task Of_two_claims_at_once_the_later_is_withdrawn(string verb, string peerDisk)
     {
-        Show("Secondary", "UpToDate", "DUnknown");
+        Show("Secondary", "UpToDate", peerDisk);
+        if (verb == "check")
+        {
+            RunServiceOn("n2");
+        }
+
         _cluster.OnSubmit = (command, cancellation) =>
         {
             _cluster.OnSubmit = null;
@@ -267,7 +274,7 @@ public sealed class DrbdCommandTests : IDisposable
             return _cluster.SubmitAsync(command, cancellation);
         };
 
-        Assert.Equal(1, await RunAsync("fence-peer"));
+        Assert.Equal(1, await RunAsync(verb));
         Assert.Equal(["n2"], Marked);
     }
 
