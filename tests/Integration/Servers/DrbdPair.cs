@@ -11,6 +11,9 @@ internal sealed class DrbdPair(ServerRoom room, ServiceWitness witness)
     private const string Programs = "/usr/lib/postgresql/15/bin";
     private const string InSync = "shows 'cs:Connected .* ds:UpToDate/UpToDate' cat /proc/drbd";
 
+    /// <summary>sshd answers long before the daemon, and polling takes CPU time from the boot.</summary>
+    private const string Booted = "timeout 200 systemctl is-system-running --wait || systemctl --failed";
+
     /// <summary>An emulated machine can take seconds to answer, and the test has its own pace for a resynchronization.</summary>
     private const string Tuning = "net { protocol C; ping-timeout 30; timeout 100; ping-int 11; connect-int 11; } "
         + "disk { c-plan-ahead 0; resync-rate 50M; ";
@@ -111,9 +114,13 @@ internal sealed class DrbdPair(ServerRoom room, ServiceWitness witness)
     {
         server.Power.On();
         await server.NextBootAsync();
+        await server.RunAsync(Booted);
+    }
 
-        // sshd answers long before the daemon, and polling takes CPU time from the boot.
-        await server.RunAsync("timeout 200 systemctl is-system-running --wait || systemctl --failed");
+    public static async Task RebootAsync(Server server)
+    {
+        await server.RebootCleanlyAsync();
+        await server.RunAsync(Booted);
     }
 
     public async Task LogAsync()

@@ -87,7 +87,7 @@ public sealed class DrbdTests(DebianPackage package)
             await primary.RunAsync($"""
                 systemd-run --unit backup sh -c 'exec sleep infinity < /dev/drbd0'
                 clusterctl service unmanage db
-                drbdadm detach --force r0
+                drbdadm detach r0
                 await shows sole-copy/r0 clusterctl nodes show {secondary.Name}
                 clusterctl service manage db
                 """);
@@ -108,9 +108,9 @@ public sealed class DrbdTests(DebianPackage package)
 
         public async Task RebootBothAsync(Server primary, Server secondary)
         {
-            await secondary.RebootCleanlyAsync();
+            await DrbdPair.RebootAsync(secondary);
             Assert.Same(primary, await pair.SettleAsync());
-            await primary.RebootCleanlyAsync();
+            await DrbdPair.RebootAsync(primary);
             Assert.Same(secondary, await pair.SettleAsync());
         }
 
