@@ -43,7 +43,7 @@ public sealed class MemberCheckTests
             + "            self.note(f'recovered {n}' for n in ('n1', 'n2', 'n3') if event.group_stop.departed)\n")]
     [InlineData(
         "exclusion",
-        "crash,crash,crash",
+        "crash",
         "self.work(self.shards)",
         "self.busy = __import__('threading').Timer(2, self.work, [self.shards]); self.busy.start()")]
     public async Task A_planted_fault_is_caught(string duty, string faults, string right, string wrong)

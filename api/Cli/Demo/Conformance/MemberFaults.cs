@@ -29,7 +29,7 @@ internal sealed class MemberFaults(MemberRig rig, MemberCheck check, TimeSpan le
         _random.Shuffle(others);
         NodeDefinition[] replaced = await (fault switch
         {
-            "crash" => Task.FromResult(Crash(active)),
+            "crash" => CrashAsync(active),
             "crash-all" => Task.FromResult(Crash([active, .. others])),
             "pause" => PauseAsync(active),
             "freeze" => FreezeAsync(active),
@@ -59,6 +59,10 @@ internal sealed class MemberFaults(MemberRig rig, MemberCheck check, TimeSpan le
 
     private static BrokenDutyException NoProgress(string what) => new("progress", $"after {s_settleLimit.TotalSeconds} s {what}");
 
+    private static BrokenDutyException? Waiting(GroupDocument group) => group is { State: GroupState.Ready, Stall: null }
+        ? null
+        : NoProgress($"the group waits: {group.Stall?.Detail ?? string.Join("; ", group.WaitsFor)}");
+
     private GroupDocument? GroupIn(ClusterDocument seen) => seen.Groups.FirstOrDefault(group => group.Name == check.Group);
 
     private Exception? Missing(ClusterDocument seen, NodeDefinition[] replaced)
@@ -78,9 +82,23 @@ internal sealed class MemberFaults(MemberRig rig, MemberCheck check, TimeSpan le
             }
         }
 
-        return group is { State: GroupState.Ready, Stall: null }
-            ? null
-            : NoProgress($"the group waits: {group!.Stall?.Detail ?? string.Join("; ", group.WaitsFor)}");
+        return Waiting(group!);
+    }
+
+    /// <summary>A quick return would give the program its former work, and so hide whether that passes on safely.</summary>
+    private async Task<NodeDefinition[]> CrashAsync(NodeDefinition node)
+    {
+        await File.WriteAllTextAsync(MemberRig.HoldOf(node), "", cancellation).ConfigureAwait(false);
+        NodeDefinition[] replaced = Crash(node);
+        await rig.UntilAsync(rig.Nodes, s_settleLimit, seen =>
+            GroupIn(seen) is { } group && (IsClient || group.Members.All(member => member.Node != node.Name))
+                ? Waiting(group)
+                : NoProgress($"the group does not go on without the program on {node.Name}")).ConfigureAwait(false);
+        int begun = rig.History.Begun;
+        await rig.UntilAsync(rig.Nodes, s_settleLimit, _ =>
+            rig.History.Begun > begun ? null : NoProgress($"no program works without that on {node.Name}")).ConfigureAwait(false);
+        File.Delete(MemberRig.HoldOf(node));
+        return replaced;
     }
 
     private NodeDefinition[] Crash(params NodeDefinition[] nodes)

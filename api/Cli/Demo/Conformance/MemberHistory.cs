@@ -34,6 +34,9 @@ internal sealed class MemberHistory(IEnumerable<string> nodes, bool needsRecover
     /// <summary>How many steps of work have ended.</summary>
     public int Steps { get; private set; }
 
+    /// <summary>How many have begun.</summary>
+    public int Begun { get; private set; }
+
     /// <summary>The node that has begun the latest step.</summary>
     public string? Active { get; private set; }
 
@@ -122,6 +125,7 @@ internal sealed class MemberHistory(IEnumerable<string> nodes, bool needsRecover
         }
 
         (_lastUse[resource], run.Open[resource], Active) = ((run, token), null, run.Node);
+        Begun++;
     }
 
     private void Require(bool isKept, string duty, string what)

@@ -10,6 +10,8 @@ namespace Cluster.Api.Cli.Demo.Conformance;
 /// <summary>The demo cluster with the author's program on every node, and the history that they write.</summary>
 internal sealed class MemberRig(LocalCluster cluster, MemberCheck check, CancellationToken cancellation)
 {
+    private const string HoldFile = "program.held";
+
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(200);
 
     private int _judged;
@@ -46,6 +48,9 @@ internal sealed class MemberRig(LocalCluster cluster, MemberCheck check, Cancell
             _ = Libc.kill(-leader, signal);
         }
     }
+
+    /// <summary>While this file exists, a node's program that has ended is not started again.</summary>
+    public static string HoldOf(NodeDefinition node) => Path.Combine(node.Folder, "run", HoldFile);
 
     public static void SignalDaemon(NodeDefinition node, int signal)
     {
@@ -113,6 +118,7 @@ internal sealed class MemberRig(LocalCluster cluster, MemberCheck check, Cancell
               wait $!
               echo "the program has exited with $?"
               sleep 1
+              while [ -e run/{HoldFile} ]; do sleep 0.1; done
             done >>program.log 2>&1 &
             """;
     }
