@@ -66,7 +66,7 @@ internal static class DrbdClones
         }
     }
 
-    /// <summary>The parameters of a DRBD clone that runs, and has one primary and at most two copies; null for any other.</summary>
+    /// <summary>The parameters of a DRBD clone that runs with one primary and at most two copies; null for any other.</summary>
     private static SettingBag? ParametersOf(CibDocument cib, XElement clone)
     {
         if (clone.Name.LocalName is not ("clone" or "master") || clone.Elements("primitive").ToList() is not [var primitive]
