@@ -5,6 +5,8 @@ namespace Cluster.Locks.Mastering;
 /// <summary>Limits how many entries one input visits in walks over whole tables. Ticks do the rest.</summary>
 internal sealed class WorkSlice(LockSpaceView view)
 {
+    private const int PrefetchRun = 64;
+
     /// <summary>The entries that the current input has visited.</summary>
     public int Visited { get; set; }
 
@@ -30,6 +32,9 @@ internal sealed class WorkSlice(LockSpaceView view)
             }
         }
     }
+
+    /// <summary>At a place, a <see cref="Walk"/> prefetches from this one up to it. Mostly that is nothing.</summary>
+    public static int FirstAhead(int place) => place % PrefetchRun == 0 ? Math.Max(0, place - PrefetchRun) : place;
 
     /// <summary>Visits entries in order. Filter them in <paramref name="visit"/>, so that each one counts.</summary>
     public static IEnumerable<int> Each<T>(IEnumerable<T> entries, Action<T> visit)

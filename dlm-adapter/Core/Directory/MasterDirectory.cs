@@ -49,6 +49,8 @@ internal sealed class MasterDirectory
         return known;
     }
 
+    public void RemoveAt(int place) => _entries.Remove(place);
+
     public void Remove(ResourceName resource)
     {
         if (_entries.Find(resource) is >= 0 and int place)

@@ -76,7 +76,12 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
 
         if (!isValid || !_change.IsOwn(entry.Name))
         {
-            Share.Remove(entry.Name);
+            for (int ahead = WorkSlice.FirstAhead(place); ahead < place; ahead++)
+            {
+                Share.Prefetch(Share.At(ahead).Name);
+            }
+
+            Share.RemoveAt(place);
         }
     });
 

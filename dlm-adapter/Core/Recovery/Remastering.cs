@@ -20,8 +20,6 @@ internal sealed class Remastering(
     UnsettledTrees unsettled,
     InheritedLocks inherited)
 {
-    private const int PrefetchRun = 64;
-
     private readonly UnsettledClaims _kept = new(view, peers, unsettled);
 
     public InheritedLocks Inherited => inherited;
@@ -164,7 +162,7 @@ internal sealed class Remastering(
 
             if (held.Since != view.Generation.Value && (!last.HasKept || unsettled.Contains(held.Name)))
             {
-                for (int ahead = place - 1; place % PrefetchRun == 0 && ahead >= Math.Max(0, place - PrefetchRun); ahead--)
+                for (int ahead = WorkSlice.FirstAhead(place); ahead < place; ahead++)
                 {
                     Prefetch(locks.PackedAt(ahead).Name);
                 }

@@ -19,6 +19,9 @@ internal sealed class NameIndex
 
     private readonly Shard[] _shards = new Shard[1 << ShardBits];
 
+    // What a prefetch has read. The compiler drops a load whose value goes nowhere, even a volatile one.
+    private int _prefetched;
+
     public NameIndex() => Clear();
 
     /// <summary>The next place with this hash; negative if there is none. <paramref name="probes"/> begins at zero.</summary>
@@ -38,7 +41,7 @@ internal sealed class NameIndex
 
     /// <summary>Loads the slot where a search begins. In a tight loop the cache misses of such loads overlap.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void Prefetch(uint hash) => Volatile.Read(in At(ShardOf(hash).Slots, hash).Link);
+    public void Prefetch(uint hash) => Volatile.Write(ref _prefetched, At(ShardOf(hash).Slots, hash).Link);
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Add(int place, uint hash)
