@@ -83,6 +83,37 @@ public sealed class SliceTests
     }
 
     [Fact]
+    public void A_queue_of_blocks_equals_a_queue_while_it_fills_and_empties()
+    {
+        BlockQueue<int> queue = new();
+        Queue<int> model = [];
+        Random random = new(1);
+        foreach (int percentAdded in new[] { 90, 50, 0, 0, 60, 100, 40 })
+        {
+            for (int step = 0; step < 10_000; step++)
+            {
+                if (random.Next(100) < percentAdded)
+                {
+                    model.Enqueue(step);
+                    queue.Enqueue(step);
+                }
+                else if (model.TryDequeue(out _))
+                {
+                    queue.RemoveFirst();
+                }
+
+                Assert.Equal((model.TryPeek(out int expected), expected), (queue.TryPeek(out int first), first));
+                Assert.Equal(model.Count == 0, queue.IsEmpty);
+            }
+        }
+
+        queue.Clear();
+        queue.Enqueue(1);
+        queue.RemoveFirst();
+        Assert.True(queue.IsEmpty);
+    }
+
+    [Fact]
     public void A_large_map_equals_a_dictionary_while_it_crosses_its_limit_both_ways()
     {
         const int Keys = 2 * LargeMap<int, string>.FewEntries;

@@ -19,7 +19,7 @@ public sealed partial class LockTable
 
     // Unused roots, about in the order in which they became so: one that was used since stands here with its old time until it
     // comes to the front.
-    private readonly Queue<IdleRoot> _idle = new();
+    private readonly BlockQueue<IdleRoot> _idle = new();
 
     /// <summary>Adds a resource that has no locks yet; one that is here stays as it is.</summary>
     public void AddResource(ResourceName name)
@@ -50,7 +50,7 @@ public sealed partial class LockTable
     {
         while (!TryGetFirstIdle(out name, out since))
         {
-            if (_idle.Count == 0)
+            if (_idle.IsEmpty)
             {
                 return false;
             }
@@ -78,12 +78,7 @@ public sealed partial class LockTable
             return true;
         }
 
-        _idle.Dequeue();
-        if (_idle.Capacity > MaxFree && _idle.Count < _idle.Capacity / 16)
-        {
-            _idle.TrimExcess();
-        }
-
+        _idle.RemoveFirst();
         if (place >= 0)
         {
             ref TableRoot root = ref _roots[place];
