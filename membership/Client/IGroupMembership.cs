@@ -50,6 +50,9 @@ public interface IGroupMembership : IAsyncDisposable
     /// <summary>Whether the daemon tells holders apart by their <see cref="HolderProcess.Origin"/>.</summary>
     bool TracksOrigins => false;
 
+    /// <summary>A feature level that the cluster had reached when the member joined; 0 from a daemon before 0.9.0.</summary>
+    uint FeatureLevel => 0;
+
     /// <summary>Reports whom this member waits for; see <see cref="GroupJoinOptions.ReportsHealth"/>. Never blocks.</summary>
     void Report(MemberReport report)
     {

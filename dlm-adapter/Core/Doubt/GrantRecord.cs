@@ -52,6 +52,12 @@ internal sealed class GrantRecord
     /// <inheritdoc cref="RecordBlocks.IsWhole"/>
     public bool IsWhole => _blocks.IsWhole;
 
+    /// <summary>
+    /// A plain lock takes a form of half the size. Releases before 0.10.0 discard a record that has one, so this is set only once
+    /// the cluster can't go back to them.
+    /// </summary>
+    public bool WritesBriefly { get; set; }
+
     public bool IsEmpty => _blocks.Count == 0;
 
     /// <inheritdoc cref="RecordBlocks.Member"/>
@@ -93,10 +99,20 @@ internal sealed class GrantRecord
     /// <summary>Adds a lock, or replaces the one in a slot. Returns its new slot.</summary>
     public int Write(RecordedSession session, int replaced, in RecordedLock entry)
     {
-        if (_blocks.TryReserve(RecordCodec.SizeOf(entry), out int slot, out Span<byte> body))
+        bool isBrief = WritesBriefly && RecordCodec.IsBrief(entry);
+        int size = isBrief ? RecordCodec.BriefSizeOf(entry) : RecordCodec.SizeOf(entry);
+        if (_blocks.TryReserve(size, out int slot, out Span<byte> body))
         {
-            RecordCodec.WriteLock(body, ++_stamp, session.Id, entry);
-            _blocks.Commit(slot, RecordKind.Lock, body);
+            if (isBrief)
+            {
+                RecordCodec.WriteBriefLock(body, ++_stamp, session.Id, entry);
+            }
+            else
+            {
+                RecordCodec.WriteLock(body, ++_stamp, session.Id, entry);
+            }
+
+            _blocks.Commit(slot, isBrief ? RecordKind.BriefLock : RecordKind.Lock, body);
             _blocks.Free(replaced);
         }
 
@@ -223,7 +239,10 @@ internal sealed class GrantRecord
     {
         Dictionary<ulong, RecordedSession> sessions = [];
         HashSet<(ulong, ulong)> locks = [];
-        foreach ((int slot, RecordKind kind) in found.OrderBy(each => each.Kind).ThenByDescending(each => StampOf(each.Slot)))
+
+        // Sessions before their locks. Of two entries for one lock the newer counts, whichever form each has.
+        foreach ((int slot, RecordKind kind) in found
+            .OrderBy(each => RecordCodec.IsLock(each.Kind)).ThenByDescending(each => StampOf(each.Slot)))
         {
             _stamp = Math.Max(_stamp, StampOf(slot));
             ReadOnlySpan<byte> body = _blocks.Read(slot);
@@ -236,7 +255,7 @@ internal sealed class GrantRecord
             {
                 _unplaced.Add(session);
             }
-            else if (kind == RecordKind.Lock && RecordCodec.ReadLock(body, out ulong id) is var entry
+            else if (RecordCodec.IsLock(kind) && RecordCodec.ReadLock(kind, body, out ulong id) is var entry
                 && sessions.TryGetValue(id, out RecordedSession? holder) && locks.Add((id, entry.Number)))
             {
                 holder.Locks.Add((slot, entry));

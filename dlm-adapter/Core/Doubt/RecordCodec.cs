@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Text;
 using Cluster.Locks.Mastering;
 using Cluster.Membership;
 
@@ -26,6 +27,7 @@ internal static class RecordCodec
 
     // Without the contents of names and values.
     private const int LockBytes = 60;
+    private const int BriefLockBytes = 36;
     private const int RangeBytes = 28;
     private const int ConversionBytes = 17;
 
@@ -85,11 +87,7 @@ internal static class RecordCodec
 
     public static void WriteLock(Span<byte> to, ulong stamp, ulong session, in RecordedLock entry)
     {
-        Put(ref to, stamp);
-        Put(ref to, session);
-        Put(ref to, MarksOf(entry));
-        Put(ref to, entry.Held.Mode);
-        Put(ref to, entry.Held.Token.Value);
+        PutGrant(ref to, stamp, session, entry);
         PutBytes(ref to, entry.Held.Value.Span);
         if (entry.Held.Range is { } range)
         {
@@ -115,29 +113,81 @@ internal static class RecordCodec
         }
     }
 
-    public static RecordedLock ReadLock(ReadOnlySpan<byte> from, out ulong session)
+    public static bool IsLock(RecordKind kind) => kind is RecordKind.Lock or RecordKind.BriefLock;
+
+    public static RecordedLock ReadLock(RecordKind kind, ReadOnlySpan<byte> from, out ulong session)
     {
-        from = from[sizeof(ulong)..];
-        session = Take<ulong>(ref from);
-        Marks marks = Take<Marks>(ref from);
-        LockGrant held = new(Take<LockMode>(ref from), new(Take<ulong>(ref from)), marks.HasFlag(Marks.Demoted))
+        if (kind == RecordKind.BriefLock)
         {
-            IsValueValid = marks.HasFlag(Marks.ValueValid),
+            return ReadBriefLock(from, out session);
+        }
+
+        LockGrant held = TakeGrant(ref from, out session, out Marks marks) with
+        {
             Value = ValueContents.Copy(TakeBytes(ref from)),
             Range = marks.HasFlag(Marks.Range) ? TakeRange(ref from) : null,
         };
-        return new RecordedLock(Take<ulong>(ref from), ResourceName.Create(TakeText(ref from)), held)
+        RecordedLock entry = new(Take<ulong>(ref from), ResourceName.Create(TakeText(ref from)), held)
         {
             Parent = Take<ulong>(ref from),
             ValueSequence = Take<ulong>(ref from),
             Operations = Take<uint>(ref from),
             Owner = TakeText(ref from) is { Length: > 0 } owner ? owner : null,
-            IsPersistent = marks.HasFlag(Marks.Persistent),
-            IsAdoption = marks.HasFlag(Marks.Adoption),
-            HasNoticeTimeout = marks.HasFlag(Marks.NoticeTimeout),
             Conversion = marks.HasFlag(Marks.Conversion) ? TakeConversion(ref from) : null,
         };
+        return WithMarks(entry, marks);
     }
+
+    /// <summary>Whether the brief form says all of it, as it does of most locks.</summary>
+    public static bool IsBrief(in RecordedLock entry) =>
+        entry is { Parent: 0, ValueSequence: 0, Operations: <= ushort.MaxValue, Owner: null or "", Conversion: null }
+        && entry.Held is { Value.IsNone: true, Range: null }
+        && Ascii.IsValid(entry.Resource.Text);
+
+    public static int BriefSizeOf(in RecordedLock entry) => BriefLockBytes + entry.Resource.Text.Length;
+
+    public static void WriteBriefLock(Span<byte> to, ulong stamp, ulong session, in RecordedLock entry)
+    {
+        PutGrant(ref to, stamp, session, entry);
+        Put(ref to, entry.Number);
+        Put(ref to, (ushort)entry.Operations);
+        Ascii.FromUtf16(entry.Resource.Text, to, out _);
+    }
+
+    private static RecordedLock ReadBriefLock(ReadOnlySpan<byte> from, out ulong session)
+    {
+        LockGrant held = TakeGrant(ref from, out session, out Marks marks);
+        (ulong number, ushort operations) = (Take<ulong>(ref from), Take<ushort>(ref from));
+        RecordedLock entry = new(number, ResourceName.Create(Encoding.ASCII.GetString(from)), held) { Operations = operations };
+        return WithMarks(entry, marks);
+    }
+
+    private static void PutGrant(ref Span<byte> to, ulong stamp, ulong session, in RecordedLock entry)
+    {
+        Put(ref to, stamp);
+        Put(ref to, session);
+        Put(ref to, MarksOf(entry));
+        Put(ref to, entry.Held.Mode);
+        Put(ref to, entry.Held.Token.Value);
+    }
+
+    private static LockGrant TakeGrant(ref ReadOnlySpan<byte> from, out ulong session, out Marks marks)
+    {
+        from = from[sizeof(ulong)..];
+        session = Take<ulong>(ref from);
+        marks = Take<Marks>(ref from);
+        return new(Take<LockMode>(ref from), new(Take<ulong>(ref from)), marks.HasFlag(Marks.Demoted))
+        {
+            IsValueValid = marks.HasFlag(Marks.ValueValid),
+        };
+    }
+
+    private static RecordedLock WithMarks(RecordedLock entry, Marks marks) => entry with
+    {
+        IsPersistent = marks.HasFlag(Marks.Persistent),
+        IsAdoption = marks.HasFlag(Marks.Adoption),
+        HasNoticeTimeout = marks.HasFlag(Marks.NoticeTimeout),
+    };
 
     private static Marks MarksOf(in RecordedLock entry) =>
         (entry.Held.Demoted ? Marks.Demoted : Marks.None)

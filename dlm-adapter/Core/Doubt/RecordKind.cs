@@ -7,4 +7,7 @@ internal enum RecordKind : byte
     Registration = 2,
     Session = 3,
     Lock = 4,
+
+    /// <summary>See <see cref="GrantRecord.WritesBriefly"/>.</summary>
+    BriefLock = 5,
 }

@@ -52,6 +52,7 @@ internal sealed partial class ClientSession
     private void TakeWelcome(Welcome welcome)
     {
         _tracksHolders = welcome.TracksHolders;
+        _featureLevel = welcome.FeatureLevel;
         _checksKinds = welcome.ChecksKinds;
         _hasKernelGroups = welcome.KernelGroups;
         EventPosition after = welcome.EventsAfter.ToPosition();
@@ -172,6 +173,7 @@ internal sealed partial class ClientSession
                 Inspect = join.Inspect,
                 TracksHolders = join.HasHolders && _tracksHolders,
                 TracksOrigins = result.TracksOrigins,
+                FeatureLevel = _featureLevel,
                 KernelNonce = join.KernelNonce,
                 AdoptedAt = result.AdoptedAt,
             };

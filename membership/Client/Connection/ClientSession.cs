@@ -25,6 +25,7 @@ internal sealed partial class ClientSession : IDisposable
     private bool _connected;
     private bool _watchingLease;
     private volatile bool _tracksHolders;
+    private uint _featureLevel;
     private volatile bool _checksKinds;
     private bool _hasKernelGroups;
 

@@ -60,6 +60,9 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     public bool TracksOrigins { get; init; }
 
     /// <inheritdoc/>
+    public uint FeatureLevel { get; init; }
+
+    /// <inheritdoc/>
     public void Report(MemberReport report) => session.Post(new ClientMessage
     {
         Report = new Report

@@ -43,6 +43,49 @@ public sealed class GrantRecordTests
             (read.Process, read.Protector, read.Name, read.FormerName, read.Key, read.Traits));
     }
 
+    [Theory]
+    [InlineData(false, 128)]
+    [InlineData(true, 64)]
+    public void A_plain_lock_is_brief_only_when_that_is_allowed(bool isAllowed, int bytes)
+    {
+        (GrantRecord record, RecordedSession session) = Begin();
+        record.WritesBriefly = isAllowed;
+        RecordedLock plain = new(ulong.MaxValue, ResourceName.Create(new string('r', 20)), new(LockMode.CW, new(11), true))
+        {
+            Operations = ushort.MaxValue,
+            IsPersistent = true,
+            IsAdoption = true,
+            HasNoticeTimeout = true,
+        };
+
+        int distance = -record.Write(session, 0, plain with { Number = 1 }) + record.Write(session, 0, plain);
+
+        Assert.Equal(bytes, distance);
+        Assert.Equal([plain with { Number = 1 }, plain], LocksIn(_memory.Contents));
+    }
+
+    [Fact]
+    public void A_lock_that_the_brief_form_would_change_is_written_in_full()
+    {
+        (GrantRecord record, RecordedSession session) = Begin();
+        LockGrant held = Entry(1).Held;
+        RecordedLock[] locks =
+        [
+            Entry(1) with { Resource = ResourceName.Create("größe") },
+            Entry(2) with { Operations = ushort.MaxValue + 1 },
+            Entry(3) with { Owner = "billing" },
+            Entry(4) with { ValueSequence = 1 },
+            Entry(5) with { Held = held with { Value = ValueContents.Copy("value"u8) } },
+            Entry(6) with { Held = held with { Range = new(new LockRange(1, 2)) } },
+            Entry(7) with { Conversion = new(LockMode.NL, LockFlags.None, new WaitTerms(null), default) },
+            Entry(8) with { Parent = 7 },
+        ];
+
+        Array.ForEach(locks, each => record.Write(session, 0, each));
+
+        Assert.Equal(locks, LocksIn(_memory.Contents));
+    }
+
     [Fact]
     public void A_kill_between_any_two_stores_leaves_the_state_before_or_after()
     {
@@ -63,7 +106,8 @@ public sealed class GrantRecordTests
             }
             else
             {
-                RecordedLock entry = Entry(number) with { Operations = step, Owner = new string('o', random.Next(1, 100)) };
+                string? owner = random.Next(2) == 0 ? null : new string('o', random.Next(1, 100));
+                RecordedLock entry = Entry(number) with { Operations = step, Owner = owner };
                 model[number] = (record.Write(session, old.Slot, entry), entry);
             }
 
@@ -198,7 +242,7 @@ public sealed class GrantRecordTests
 
     private (GrantRecord Record, RecordedSession Session) Begin(DoubtMutations mutations = default)
     {
-        GrantRecord record = new(_memory, mutations) { Member = s_first };
+        GrantRecord record = new(_memory, mutations) { Member = s_first, WritesBriefly = true };
         record.AddRegistration(s_first, s_process);
         RecordedSession session = record.NewSession(new(s_first, 1), s_process);
         record.Save(session);

@@ -29,6 +29,8 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
     /// <summary>False: the cluster is below feature level 12.</summary>
     public bool TracksOrigins { get; set; } = true;
 
+    public uint FeatureLevel { get; set; } = FeatureLevels.Understood;
+
     /// <summary>False: it refuses idle marks, as release 0.8.0 does.</summary>
     public bool TakesMarks { get; set; }
 
@@ -105,6 +107,8 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
         public bool TracksHolders => true;
 
         public bool TracksOrigins => daemon.TracksOrigins;
+
+        public uint FeatureLevel => daemon.FeatureLevel;
 
         public Task AddHolderAsync(Holder process, CancellationToken cancellation) => daemon.Locked(() =>
         {

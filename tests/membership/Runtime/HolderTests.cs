@@ -308,7 +308,7 @@ public sealed class HolderTests : IDisposable
         Member server = await Member.JoinAsync(
             cluster, cluster[2], options with { Holders = new HolderPolicy(action, TimeSpan.FromMilliseconds(100)) });
         await other.ReadyWithAsync(2);
-        Assert.True(server.Stay.TracksHolders);
+        Assert.Equal((true, FeatureLevels.Understood), (server.Stay.TracksHolders, server.Stay.FeatureLevel));
         await server.Stay.AddHolderAsync(Holder, CancellationToken.None);
         return (other, server);
     }

@@ -140,6 +140,7 @@ internal sealed partial class SuccessionHost
         Decide(core =>
         {
             record = member.GroupMembership.TracksHolders ? _record ??= OpenRecord(newest: 0) : null;
+            record?.Grants.WritesBriefly = member.GroupMembership.FeatureLevel >= SpaceRecord.BriefLevel;
             (_space, _terms) = (null, null);
             left = core.Joined(own, record?.Grants, _context.Replay.IsOffered(member));
         });

@@ -5,6 +5,7 @@ using Cluster.Locks.Contract;
 using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.UserSpace.Tests;
@@ -13,6 +14,33 @@ namespace Cluster.Locks.UserSpace.Tests;
 public sealed class DoubtTests
 {
     private static readonly LockRequestOptions s_withValue = new() { Flags = LockFlags.ValBlk };
+
+    // Release 0.9.0 discards a record in which a block begins with 5, and the cluster can go back to it below that level.
+    [Theory]
+    [InlineData(FeatureLevels.Rules - 1, 4)]
+    [InlineData(FeatureLevels.Rules, 5)]
+    public async Task A_lock_is_recorded_in_a_form_that_each_possible_successor_reads(uint level, byte lastKind)
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        cluster[0].Daemon.FeatureLevel = level;
+        await cluster[0].RestartAsync(isKilled: false);
+        await (await cluster[0].ConnectAsync()).LockAsync("held", LockMode.EX);
+
+        await cluster[0].StopAsync(isKilled: true);
+
+        byte[] record = await File.ReadAllBytesAsync(cluster[0].Grants);
+        List<byte> kinds = [];
+        for (int at = 64; record[at] != 0; at += 64 * record[at + 1])
+        {
+            kinds.Add(record[at]);
+        }
+
+        Assert.Equal(lastKind, kinds.Max());
+        await cluster[0].StartAsync(heals: false);
+        await using LockdClient near = await LockdClient.ConnectAsync(cluster[0].Socket, "s");
+        await cluster.EndsAsync(near.LockAsync("other", LockMode.EX), "another lock");
+        await AssertHeldAsync(cluster, near, "held");
+    }
 
     [Theory]
     [InlineData("s")]

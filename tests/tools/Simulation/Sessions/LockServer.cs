@@ -27,7 +27,7 @@ internal sealed class LockServer
         (_world, Member, Users, _node) = (world, member, users, node);
         _random = world.Stream($"sessions of {member.Process.Endpoint}");
         _summaries = new ServerSummaries(world, member);
-        Record = new GrantRecord(node, world.Mutant.Doubt);
+        Record = new GrantRecord(node, world.Mutant.Doubt) { WritesBriefly = true };
         Succession = new Succession(member.Process.Group, Record, left: null)
         {
             Facts = new SuccessionFacts { Incarnation = member.Process.Incarnation.Value },

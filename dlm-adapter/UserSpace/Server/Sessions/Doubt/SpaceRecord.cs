@@ -7,6 +7,9 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>The <see cref="GrantRecord"/> of one lock space, in its file.</summary>
 internal sealed class SpaceRecord(string name, GrantFile file, GrantRecord grants, Lock gate)
 {
+    /// <summary>The feature level of release 0.10.0; see <see cref="GrantRecord.WritesBriefly"/>.</summary>
+    public const uint BriefLevel = 14;
+
     public string Name => name;
 
     /// <summary>Guards <see cref="Grants"/> and its sessions. It is the gate of the <see cref="SuccessionHost"/>.</summary>
