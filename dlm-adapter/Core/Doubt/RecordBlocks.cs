@@ -6,7 +6,7 @@ namespace Cluster.Locks.Hosting;
 /// <summary>
 /// Blocks in an <see cref="IRecordMemory"/>, each of which appears and disappears with one store of its first word: its kind,
 /// length and checksum. A process that is killed at any instruction therefore leaves only whole blocks, and anything else is
-/// damage. A block keeps its size for good. A slot is a block's offset plus its size in units; 0 is no block.
+/// damage. Only free blocks change their size, by being joined. A slot is a block's offset plus its size in units; 0 is no block.
 /// </summary>
 internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutations)
 {
@@ -156,10 +156,11 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
             return;
         }
 
+        int joinFrom = Unit;
         for (int at = start; at < _end;)
         {
-            (RecordKind kind, int units) = ((RecordKind)(byte)WordAt(at), (byte)(WordAt(at) >> 8));
-            if (kind != RecordKind.Free && !TryMove(at + units, kind))
+            (RecordKind kind, int units) = ShapeAt(at);
+            if (kind != RecordKind.Free && !TryMove(at + units, kind, ref joinFrom))
             {
                 return;
             }
@@ -189,22 +190,56 @@ internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutation
         return ((ulong)Crc32C.Of(body, shape) << 32) | shape;
     }
 
-    private bool TryMove(int slot, RecordKind kind)
+    private (RecordKind Kind, int Units) ShapeAt(int offset) => ((RecordKind)(byte)WordAt(offset), (byte)(WordAt(offset) >> 8));
+
+    private bool TryMove(int slot, RecordKind kind, ref int joinFrom)
     {
-        ReadOnlySpan<byte> body = Read(slot);
-        for (int units = slot % Unit; units < Unit; units++)
+        int? free = null;
+        for (int units = slot % Unit; free is null && units < Unit; units++)
         {
-            if (TakeFree(units) is { } target)
+            free = TakeFree(units);
+        }
+
+        if ((free ?? TakeJoined(slot % Unit, ref joinFrom)) is not { } target)
+        {
+            return false;
+        }
+
+        ReadOnlySpan<byte> body = Read(slot);
+        body.CopyTo(BodyOf(target, body.Length));
+        Store(OffsetOf(target), HeadOf(target, kind, body));
+        Store(OffsetOf(slot), HeadOf(slot, RecordKind.Free, []));
+        _moved.Add(slot, target);
+        return true;
+    }
+
+    // Makes one free block of several that follow each other in the first section. It does so before anything is copied over
+    // their first words.
+    private int? TakeJoined(int units, ref int at)
+    {
+        for (int first = at; at < SectionBytes;)
+        {
+            (RecordKind kind, int size) = ShapeAt(at);
+            at += size * Unit;
+            int joined = (at - first) / Unit;
+            if (kind != RecordKind.Free || joined >= Unit)
             {
-                body.CopyTo(BodyOf(target, body.Length));
-                Store(OffsetOf(target), HeadOf(target, kind, body));
-                Store(OffsetOf(slot), HeadOf(slot, RecordKind.Free, []));
-                _moved.Add(slot, target);
-                return true;
+                first = at;
+            }
+            else if (joined >= units)
+            {
+                for (int part = first; part < at; part += size * Unit)
+                {
+                    size = ShapeAt(part).Units;
+                    _free[size]!.Remove(part + size);
+                }
+
+                Store(first, HeadOf(first + joined, RecordKind.Free, []));
+                return first + joined;
             }
         }
 
-        return false;
+        return null;
     }
 
     private void ListAsFree(int slot) => (_free[(slot < SectionBytes ? 0 : Unit) + (slot % Unit)] ??= []).Add(slot);

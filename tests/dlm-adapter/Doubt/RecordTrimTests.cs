@@ -5,31 +5,34 @@ namespace Cluster.Locks.Tests.Doubt;
 /// <summary>The record of grants gives memory back, and loses no block by that.</summary>
 public sealed class RecordTrimTests
 {
-    [Fact]
-    public void A_block_at_the_end_survives_a_trim_and_its_slot_frees_no_other()
+    [Theory]
+    [InlineData(1000, 10_000, 1000)]
+    [InlineData(50, 160_000, 100)]
+    [InlineData(100, 80_000, 150)]
+    public void Blocks_at_the_end_survive_a_trim_and_their_slots_free_no_other(int bytes, int count, int lastBytes)
     {
         Resizable memory = new();
         RecordBlocks blocks = new(memory, default);
         blocks.Clear();
-        int[] many = Add(10_000, 1);
-        int last = Add(1, 2)[0];
-        Array.ForEach(many, blocks.Free);
+        int[] many = Add(count, 1, bytes);
+        int[] last = Add(3, 2, lastBytes);
+        Array.ForEach([many[0], .. many[2..]], blocks.Free);
 
         blocks.Trim();
         blocks.Trim();
 
         Assert.Equal(4, memory.Bytes.Length >> 20);
-        Assert.Equal(2, Assert.Single(Stored()));
-        Assert.DoesNotContain(last, Add(11_000, 3));
-        blocks.Free(last);
-        Assert.Equal(Enumerable.Repeat(3, 11_000), Stored());
+        Assert.Equal([1, 2, 2, 2], Stored().Order());
+        Assert.Empty(last.Intersect([.. Add(count, 3, bytes), .. Add(1000, 3, lastBytes)]));
+        Array.ForEach([.. last, many[1]], blocks.Free);
+        Assert.Equal(Enumerable.Repeat(3, count + 1000), Stored());
 
-        int[] Add(int count, byte content)
+        int[] Add(int added, byte content, int length)
         {
-            int[] slots = new int[count];
-            for (int i = 0; i < count; i++)
+            int[] slots = new int[added];
+            for (int i = 0; i < added; i++)
             {
-                Assert.True(blocks.TryReserve(1000, out slots[i], out Span<byte> body));
+                Assert.True(blocks.TryReserve(length, out slots[i], out Span<byte> body));
                 body.Fill(content);
                 blocks.Commit(slots[i], RecordKind.Lock, body);
             }
