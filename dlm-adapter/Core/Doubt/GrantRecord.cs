@@ -54,7 +54,7 @@ internal sealed class GrantRecord
 
     /// <summary>
     /// A plain lock takes a form of half the size. Releases before 0.10.0 discard a record that has one, so this is set only once
-    /// the cluster can't go back to them.
+    /// the upgrade is finalized.
     /// </summary>
     public bool WritesBriefly { get; set; }
 

@@ -65,6 +65,24 @@ public sealed class GrantRecordTests
     }
 
     [Fact]
+    public void The_brief_form_of_release_0_10_is_read()
+    {
+        byte[] stored = Convert.FromHexString(
+            "0100000000000000" + "0200000000000000" + "1D" + "04" + "0300000000000000" + "0400000000000000" + "0500" + "6162");
+
+        RecordedLock read = RecordCodec.ReadLock((RecordKind)5, stored, out ulong session);
+
+        RecordedLock expected = new(4, ResourceName.Create("ab"), new(LockMode.PW, new(3), Demoted: true))
+        {
+            Operations = 5,
+            IsPersistent = true,
+            IsAdoption = true,
+            HasNoticeTimeout = true,
+        };
+        Assert.Equal((1ul, 2ul, expected), (RecordCodec.StampOf(stored), session, read));
+    }
+
+    [Fact]
     public void A_lock_that_the_brief_form_would_change_is_written_in_full()
     {
         (GrantRecord record, RecordedSession session) = Begin();
