@@ -21,7 +21,7 @@ internal static class ToleranceMetrics
             "cluster.tolerance.seconds",
             now => [new(now.ToleranceMs / 1000.0)],
             "How long a running node may be silent without being declared down; 0 if only its lease is waited for");
-        Gauge("cluster.node.suspect.groups", SuspectGroups, "Groups with a member on a suspect node; absent for other nodes");
+        Gauge("cluster.node.suspect.groups", SuspectGroups, "Groups whose locks a suspect node blocks; absent for other nodes");
         Gauge(
             "cluster.near.misses",
             now => ByCause(now, misses => misses.Count()),
@@ -42,7 +42,7 @@ internal static class ToleranceMetrics
     private static IEnumerable<Measurement<double>> SuspectGroups(ClusterDocument now) =>
         from node in now.Nodes
         where node.Suspect is not null
-        select new Measurement<double>(GroupAdvice.WithMemberOn(node, now).Count(), Label("node", node.Name));
+        select new Measurement<double>(GroupAdvice.BlockedBy(node, now).Count(), Label("node", node.Name));
 
     private static IEnumerable<Measurement<double>> ByCause(
         ClusterDocument now, Func<IEnumerable<NearMissDocument>, double> measure) =>

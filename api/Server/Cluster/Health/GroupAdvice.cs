@@ -14,8 +14,9 @@ internal static class GroupAdvice
         .Where(group => group.Stall is not null || !(WaitsOnlyForSuspects(group) || IsInternalAndAwaitsFencing(group)))
         .Select(group => group.Stall is { } stall ? StallAdvice.Of(group, stall) : Waiting(group, view.IsLarge()));
 
-    public static IEnumerable<GroupDocument> WithMemberOn(NodeDocument node, ClusterDocument view) =>
-        ClusterIndex.Of(view).GroupsOn(node.Name);
+    /// <summary>The groups in which a silent node blocks locks. It has no member in one that has set it aside.</summary>
+    public static IEnumerable<GroupDocument> BlockedBy(NodeDocument node, ClusterDocument view) =>
+        ClusterIndex.Of(view).GroupsOn(node.Name).UnionBy(ClusterIndex.Of(view).WaitingFor(node.Name), group => group.Name);
 
     /// <summary>An operator has never named the group of the supervisors.</summary>
     public static string Title(GroupDocument group) =>

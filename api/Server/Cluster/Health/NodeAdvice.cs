@@ -143,7 +143,7 @@ internal static class NodeAdvice
             return null;
         }
 
-        string[] groups = [.. GroupAdvice.WithMemberOn(node, view).Select(group => group.Name)];
+        string[] groups = [.. GroupAdvice.BlockedBy(node, view).Select(group => group.Name)];
         string detail = groups.Length == 0
             ? "its lease has expired, and it is in no lock space"
             : $"its lease has expired, and requests for locks that involve it wait in {Advice.Few(groups)}";

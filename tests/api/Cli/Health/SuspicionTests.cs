@@ -30,6 +30,17 @@ public sealed class SuspicionTests
     }
 
     [Fact]
+    public async Task It_blocks_locks_in_a_lock_space_that_has_set_it_aside()
+    {
+        GroupDocument group = _cluster.Groups[0];
+        _cluster.Groups[0] = group with { Members = [.. group.Members.Where(member => member.Node != "n2")] };
+
+        AttentionDocument item = Assert.Single((await _cluster.ReadAsync(default)).Attention);
+
+        Assert.EndsWith("wait in disks", item.Problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_fault_that_explains_the_silence_and_a_wait_for_another_node_are_still_reported()
     {
         _cluster.Peers[2] = FakeCluster.Link(2, null, new SocketException((int)SocketError.HostNotFound));
