@@ -102,8 +102,8 @@ internal sealed class LockCommand(TextWriter errors, Func<string, string?> envir
             Name,
             "Run a command under a cluster-wide lock, with the fencing token in CLUSTER_LOCK_TOKEN. The lock passes on when all "
             + "of the command's processes have ended. Exits with the command's code, or with 1 if the lock is held for too "
-            + "long, 3 if lockd is unreachable, 125 if the lock space does not answer or the lock is refused or lost, 126 or "
-            + "127 if the command can't be run.")
+            + "long, 3 if lockd is unreachable or refuses the session, 125 if the lock space does not answer or the lock is "
+            + "refused or lost, 126 or 127 if the command can't be run.")
         {
             _name, _command, _mode, _shared, _exclusive, _noWait, _timeout, _conflictCode, _inShell, _linger, _close, _killAfter,
             _pidNamespace, _stopOnDrain, _space, _socket, _verbose, _noFork,

@@ -60,7 +60,9 @@ internal static class PlanScreen
         Line(console, $"{alone.By} can't commit without {node}, so it fences it and continues alone, as it also does when {node} stops responding:");
         string turn = alone.FirstTurn
             ? $"{alone.By} fences first"
-            : string.Create(CultureInfo.InvariantCulture, $"{node} is favoured in a fence race, so {alone.By} waits {alone.TurnDelayMs} ms more");
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{node} goes first in a fence race, so {alone.By} waits {alone.TurnDelayMs} ms more");
         Line(console, string.Create(CultureInfo.InvariantCulture, $"  after {alone.SilenceMs} ms without contact with {node}; {turn}"));
         for (int at = 0; at < alone.Steps.Count; at++)
         {

@@ -365,7 +365,8 @@ internal sealed partial class TwoNodeStandoff(
             _ when LevelsOf(peer.Id).Count == 0 =>
                 $"its fencing levels only cut it off, which does not prove that it is stopped; {WayOut}",
             _ when at == MonotonicTime.DistantFuture => $"the two lost contact before they had agreed on turns to fence; {WayOut}",
-            _ when _trouble.Length > 0 => $"{_trouble}; the next attempt begins in {Math.Max(0, (at - now).TotalSeconds):0} s; {WayOut}",
+            _ when _trouble.Length > 0 =>
+                $"{_trouble.TrimEnd('.')}; the next attempt begins in {Math.Max(0, (at - now).TotalSeconds):0} s; {WayOut}",
             { Length: > 0 } held => $"{held}; {WayOut}",
             _ when AwaitsReport(now) => "a committed attempt is in progress",
             _ when peer.IsRestarting && now < Patience(peer) => "its daemon is restarting",
@@ -373,7 +374,7 @@ internal sealed partial class TwoNodeStandoff(
                 $"it is fenced after {(at - silence.Since).TotalSeconds:0} s of silence, or once it is reported off",
             _ when now < at && !turns.HasCarrier =>
                 $"this node has no carrier, so it gives way; its turn begins in {(at - now).TotalSeconds:0} s",
-            _ when now < at => $"the other node is favoured and may fence first; this node's turn begins in {(at - now).TotalSeconds:0} s",
+            _ when now < at => $"the other node may fence first; this node's turn begins in {(at - now).TotalSeconds:0} s",
             _ => "fencing is about to start",
         };
         return $"{peer.Name} to come back or to be proven off: {why}";

@@ -24,7 +24,7 @@ public sealed class TwoNodeTurnTests
         driver.Run(driver.Timing.LeaseBound + TimeSpan.FromSeconds(4.8));
         Assert.Empty(driver.Log.Noted);
         Assert.Contains(
-            "the other node is favoured and may fence first", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+            "the other node may fence first", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Run(TimeSpan.FromSeconds(1));
 

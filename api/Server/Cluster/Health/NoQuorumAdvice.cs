@@ -24,7 +24,9 @@ internal static class NoQuorumAdvice
             : $"it has no lease from the leader {quorum.Leader}";
         string detail = $"{why}{(silent.Length > 0 ? $", and does not hear {names}" : "")}; "
             + $"it grants nothing and accepts no changes{(known.Wait.Length > 0 ? $". It waits for {known.Wait}" : "")}";
-        string check = $"check that nodes with at least {majority} of the {votes} votes run clusterd and reach each other";
+        string check = known.Votes.Count == 1
+            ? "check that the only voter runs clusterd and can be reached"
+            : $"check that nodes with at least {majority} of the {votes} votes run clusterd and reach each other";
         string remedy = (known.ConfirmablePeer, quorum.Leader) switch
         {
             ({ } peer, _) when !hearsMajority =>
