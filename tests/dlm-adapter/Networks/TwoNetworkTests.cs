@@ -10,6 +10,7 @@ public sealed class TwoNetworkTests
     public Task All_three_managers_leave_a_failed_network_and_return() => RunAsync("untimed", "ipv4");
 
     [Tier(Tier.Full)]
+    [Exclusive]
     [Theory]
     [InlineData("idle", "ipv4")]
     [InlineData("idle", "ipv6")]
