@@ -132,8 +132,9 @@ public sealed class FenceExecutorTests
         Add("a", async (_, cancellation) =>
         {
             entered.SetResult();
-            await using var registration = cancellation.Register(reached.SetResult);
-            await Task.Delay(Timeout.Infinite, cancellation);
+            await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            reached.SetResult();
+            cancellation.ThrowIfCancellationRequested();
             return FenceResult.ObservedOff("never");
         });
         using var cancel = new CancellationTokenSource();
