@@ -62,8 +62,8 @@ internal static class PairedPart
             }
         }
 
-        // A collection may fall into any round.
-        foreach (Figure figure in Compare("remaster", "re-mastering a lock", sides, [.. costs.Select(each => each.Min())]))
+        // Single rounds stray far in both directions.
+        foreach (Figure figure in Compare("remaster", "re-mastering a lock", sides, [.. costs.Select(Figure.Median)]))
         {
             yield return figure;
         }

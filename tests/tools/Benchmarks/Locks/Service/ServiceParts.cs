@@ -4,7 +4,9 @@ using Cluster.Benchmarks.Locks.Counts;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
+using Cluster.Membership;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
 namespace Cluster.Benchmarks.Locks.Service;
 
@@ -43,6 +45,7 @@ internal static class ServiceParts
                 OnDown = "off",
             };
             await using LocalCluster cluster = await LocalCluster.StartAsync(nodes, CancellationToken.None);
+            await UntilNewestLevelAsync(cluster);
             await using LockdRig rig = new(cluster);
             await rig.StartAsync();
             await foreach (Figure figure in part.Run(options, rig))
@@ -64,6 +67,29 @@ internal static class ServiceParts
             && (int?)former["locks"] == most.Locks && (double?)former["ms"] is > 0 and double ms)
         {
             Add(report, new("recovery", $"re-mastering {most.Locks} locks, time over the baseline's", most.Ms / ms, "x"));
+        }
+    }
+
+    // A lockd goes by the level at which it connects, and a new cluster begins at a lower one.
+    private static async Task UntilNewestLevelAsync(LocalCluster cluster)
+    {
+        using HttpClient http = cluster.NewHttpClient(TimeSpan.FromSeconds(30));
+        foreach (NodeDefinition node in cluster.Nodes)
+        {
+            await Eventually.Holds(() => IsNewestAsync(node), $"the newest feature level on {node.Name}");
+        }
+
+        async Task<bool> IsNewestAsync(NodeDefinition node)
+        {
+            try
+            {
+                string state = await http.GetStringAsync(new Uri(node.ApiUrl, "/v1/cluster"));
+                return (uint?)JsonNode.Parse(state)?["featureLevel"] == FeatureLevels.Understood;
+            }
+            catch (HttpRequestException)
+            {
+                return false;
+            }
         }
     }
 
