@@ -70,7 +70,8 @@ internal static class BulkParts
         yield return new("resident", "lockd a minute after their release", Megabytes(rig), "MB", 150);
     }
 
-    // The files beside its socket are in /run, which is memory. They count whole, and not again as mapped pages.
+    // The files beside its socket are in /run, which is memory. They count whole, and not again as mapped pages. The total
+    // is not a sum over smaps, which lists pages twice when their mappings are merged during the reading.
     private static double Megabytes(LockdRig rig)
     {
         long bytes = new FileInfo(rig.Socket).Directory!.GetFiles($"{Path.GetFileName(rig.Socket)}?*").Sum(file => file.Length);
@@ -82,13 +83,13 @@ internal static class BulkParts
             {
                 isCounted = words[^1].StartsWith(rig.Socket, StringComparison.Ordinal);
             }
-            else if (words[0] == "Rss:" && !isCounted)
+            else if (words[0] == "Rss:" && isCounted)
             {
-                bytes += 1024 * long.Parse(words[1], CultureInfo.InvariantCulture);
+                bytes -= 1024 * long.Parse(words[1], CultureInfo.InvariantCulture);
             }
         }
 
-        return bytes / 1e6;
+        return (bytes / 1e6) + rig.First.ReadUsage().Megabytes;
     }
 
     private static Task<Child> StartHolderAsync(LocksOptions options, LockdRig rig) =>
