@@ -29,7 +29,11 @@ internal static class PreviousBuild
         await RunAsync("git", "-C", root, "archive", "--output", archive, Commit);
         await RunAsync("tar", "-xf", archive, "-C", source);
         string programs = folder["programs"];
-        await RunAsync("dotnet", "build", Path.Combine(source, "api", "Server"), "-c", "Release", "-o", programs, "-nologo", "-v", "quiet", "-nodeReuse:false", "-p:RunAnalyzers=false");
+
+        // It keeps its framework, and runs on this checkout's runtime.
+        await RunAsync(
+            "dotnet", "build", Path.Combine(source, "api", "Server"), "-c", "Release", "-o", programs, "-nologo", "-v", "quiet",
+            "-nodeReuse:false", "-p:RunAnalyzers=false", "-p:RollForward=Major");
         return programs;
     }
 
