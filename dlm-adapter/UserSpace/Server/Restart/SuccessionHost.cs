@@ -38,6 +38,9 @@ internal sealed partial class SuccessionHost
 
     public string Name { get; }
 
+    /// <summary>The newest member, also before lockd lists it as joined. Under <see cref="SuccessionContext.Placing"/>.</summary>
+    public ServedSpace? Space => _space;
+
     /// <summary>Ends when the core knows that the newest member has ended. The next join waits for that.</summary>
     public Task Ending { get; private set; } = Task.CompletedTask;
 

@@ -29,12 +29,21 @@ internal sealed class Successions : IDisposable
 
     /// <summary>
     /// Whether a former lockd's holders may still come, to replay or to be released. A first recovery waits for them all. The
-    /// order is that in which the answer passes from one to the next.
+    /// order is that in which the answer passes from one to the next. In the middle of a <see cref="TakeOver"/> the holders are
+    /// neither in the record nor in open sessions, so the answer waits for its end.
     /// </summary>
-    public bool AwaitsHolders =>
-        All.Any(host => host.Step(core => core.AwaitsHolders))
-        || _context.Rejoins.AwaitsHolders
-        || _context.Spaces.Any(TakesReplays);
+    public bool AwaitsHolders
+    {
+        get
+        {
+            lock (_context.Placing)
+            {
+                return All.Any(host => host.Step(core => core.AwaitsHolders))
+                    || _context.Rejoins.AwaitsHolders
+                    || All.Select(host => host.Space).OfType<ServedSpace>().Any(TakesReplays);
+            }
+        }
+    }
 
     private SuccessionHost[] All => [.. _hosts.Values];
 

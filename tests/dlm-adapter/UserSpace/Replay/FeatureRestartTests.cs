@@ -142,5 +142,22 @@ public sealed class FeatureRestartTests
         await Eventually.Ends(cluster[0].Lockd.Drained, "lockd to be free to leave", cluster.Describe);
     }
 
+    [Fact]
+    public async Task A_drain_does_not_end_the_new_lockd_while_it_restores_many_locks()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        LockdClient client = await cluster[0].ConnectAsync();
+        foreach (int[] batch in Enumerable.Range(0, 40_000).Chunk(1000))
+        {
+            await Task.WhenAll(batch.Select(number => client.LockAsync($"r{number}", LockMode.EX).AsTask()));
+        }
+
+        cluster[0].Machine.Drain(true);
+        await cluster[0].RestartAsync(isKilled: false);
+
+        await cluster.EndsAsync(client.LockAsync("more", LockMode.EX), "another lock");
+        Assert.False(cluster[0].Lockd.Drained.IsCompleted);
+    }
+
     private static LockRequestOptions Range(ulong first, ulong last) => new() { Range = new LockRange(first, last) };
 }
