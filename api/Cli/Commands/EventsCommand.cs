@@ -77,13 +77,14 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
     /// <summary>Follows the stream; when it breaks, resumes it after the last event seen.</summary>
     private async Task FollowAsync(ApiClient api, string? after, bool json, CancellationToken cancellation)
     {
+        bool connected = false;
         if (after == "now")
         {
             // Once and for all: a stream that breaks before its first event would be resumed at a later now.
             after = await PagesAsync(api, after, json, cancellation).ConfigureAwait(false);
+            connected = true;
         }
 
-        bool connected = false;
         while (true)
         {
             try

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using Cluster.Api.Server.Events;
 using Cluster.Api.Server.Tests.Support;
@@ -88,6 +91,50 @@ public sealed class EventsTests
 
         await Eventually.Holds(() => terminal.Out.Length > 0, "the event to be shown", () => terminal.Error);
         Assert.Equal("6.1", Id(terminal.Out));
+    }
+
+    [Fact]
+    public async Task A_stream_from_now_that_breaks_before_its_first_byte_is_resumed()
+    {
+        using TcpListener daemon = new(IPAddress.Loopback, 0);
+        daemon.Start();
+        Terminal terminal = new($"http://{daemon.LocalEndpoint}");
+        Task<int> following = terminal.RunAsync("events", "-f", "--after", "now", "--json");
+        await AnswerAsync("200 OK", """{"events":[],"next":"5.1"}""");
+
+        // The HTTP client repeats a request a few times by itself.
+        using CancellationTokenSource over = new();
+        Task breaking = Task.Run(BreakAsync, TestContext.Current.CancellationToken);
+        await Eventually.Holds(() => following.IsCompleted || terminal.Error.Length > 0, "the stream to break");
+        await over.CancelAsync();
+        await breaking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.Contains("reconnecting", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("Last-Event-ID: 5.1", await AnswerAsync("403 Forbidden", "{}"));
+        await Eventually.Ends(following, "the command to be refused");
+
+        async Task BreakAsync()
+        {
+            while (true)
+            {
+                (await daemon.AcceptSocketAsync(over.Token)).Dispose();
+            }
+        }
+
+        async Task<List<string>> AnswerAsync(string status, string body)
+        {
+            using TcpClient caller = await Eventually.Ends(daemon.AcceptTcpClientAsync(), "a request");
+            using StreamReader reader = new(caller.GetStream());
+            List<string> head = [];
+            while (await reader.ReadLineAsync() is { Length: > 0 } line)
+            {
+                head.Add(line);
+            }
+
+            await caller.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+                $"HTTP/1.1 {status}\r\nConnection: close\r\nContent-Type: application/json\r\n"
+                + $"Content-Length: {body.Length}\r\n\r\n{body}"));
+            return head;
+        }
     }
 
     private static string Id(string line)
