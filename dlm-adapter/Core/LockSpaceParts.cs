@@ -1,6 +1,6 @@
 namespace Cluster.Locks.Mastering;
 
-/// <summary>The parts of a <see cref="LockSpaceCore"/> that hold its state, for the audits of the simulations.</summary>
+/// <summary>The parts of a <see cref="LockSpaceCore"/> that hold its state, for its lender and for audits.</summary>
 internal readonly record struct LockSpaceParts(
     LockSpaceView View,
     LocalLocks Locks,

@@ -86,8 +86,8 @@ internal sealed class Declarations(LockSpaceView view, LocalLocks locks, Reliabl
         List<LockRecord> held = [];
         for (int place = 0; place < locks.PackedCount; place++)
         {
-            ref PackedHold packed = ref locks.PackedAt(place);
-            held.Add(RecordOf(packed.Name, packed.Number, packed.Mode, packed.Operation, packed.Token));
+            LockEntry packed = locks.PackedAt(place);
+            held.Add(RecordOf(packed.Resource, packed.IdNumber, packed.Mode, packed.Operation, packed.Token));
         }
 
         for (LocalLock? local = locks.First; local is not null; local = local.Next)

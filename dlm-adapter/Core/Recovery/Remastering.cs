@@ -154,25 +154,24 @@ internal sealed class Remastering(
 
         void Visit(int place)
         {
-            ref PackedHold held = ref locks.PackedAt(place);
+            LockEntry held = locks.PackedAt(place);
             if (held.Master != last.Master || held.Since != last.Since)
             {
                 last = (held.Master, held.Since, peers.HasKeptLocks(held.Master, new Generation(held.Since)));
             }
 
-            if (held.Since != view.Generation.Value && (!last.HasKept || unsettled.Contains(held.Name)))
+            if (held.Since != view.Generation.Value && (!last.HasKept || unsettled.Contains(held.Resource)))
             {
                 for (int ahead = WorkSlice.FirstAhead(place); ahead < place; ahead++)
                 {
-                    Prefetch(locks.PackedAt(ahead).Name);
+                    Prefetch(locks.PackedAt(ahead).Resource);
                 }
 
-                held.Master = NewMasterOf(held.Name);
+                held.Master = NewMasterOf(held.Resource);
                 held.Since = (uint)view.Generation.Value;
-                TellMaster(
-                    held.Master,
-                    new AdoptedLock(held.Name, held.Number, held.Mode, held.Token, held.Operation, Requested: null, LockFlags.None),
-                    batches);
+                AdoptedLock claim = new(
+                    held.Resource, held.IdNumber, held.Mode, held.Token, held.Operation, Requested: null, LockFlags.None);
+                TellMaster(held.Master, claim, batches);
             }
         }
     }

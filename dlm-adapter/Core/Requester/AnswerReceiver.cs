@@ -242,8 +242,8 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
     {
         for (int place = 0; place < locks.PackedCount; place++)
         {
-            ref PackedHold packed = ref locks.PackedAt(place);
-            var id = new LockId(view.Self, packed.Number);
+            LockEntry packed = locks.PackedAt(place);
+            var id = new LockId(view.Self, packed.IdNumber);
             view.Effects.Completions.Add(
                 new LockCompletion(id, packed.Operation, LockStatus.Lost, LockMode.NL, FencingToken.None));
         }

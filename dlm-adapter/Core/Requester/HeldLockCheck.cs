@@ -98,8 +98,8 @@ internal sealed class HeldLockCheck(
         {
             if (_packedLeft > 0)
             {
-                ref PackedHold packed = ref locks.PackedAt(--_packedLeft);
-                Add(packed.Master, packed.Number, packed.Token != FencingToken.None);
+                LockEntry packed = locks.PackedAt(--_packedLeft);
+                Add(packed.Master, packed.IdNumber, packed.Token != FencingToken.None);
             }
             else
             {

@@ -67,7 +67,7 @@ internal class LocalLock(ulong number, Route route, string? owner)
     /// <summary>The operation under way, when it was not granted at once.</summary>
     public PendingWait? Wait;
 
-    /// <summary>Held, with nothing under way and nothing special about it, alone on its route: a <see cref="PackedHold"/> says it all.</summary>
+    /// <summary>Held, idle, plain and alone on its route: a <see cref="LockEntry"/> says it all.</summary>
     public bool IsAtRest =>
         this is { State: LocalLockState.Held, Undelivered: false, Demoted: false, KeepsTree: false, SubLocks: 0, Branch: null, Value: null, Wait: null }
         && SentOperation == Operation

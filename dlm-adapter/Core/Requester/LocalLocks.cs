@@ -44,8 +44,25 @@ internal sealed class LocalLocks(int unpacked)
     /// <summary>How many are packed.</summary>
     public int PackedCount => _packed.Count;
 
+    /// <summary>Whose objects serve as the entries of packed locks; null: nobody's.</summary>
+    public IEntryLender? Lender { get; set; }
+
     /// <summary>A packed one, by a number from 0 on; good until another lock is looked for.</summary>
-    public ref PackedHold PackedAt(int place) => ref _packed[place];
+    public LockEntry PackedAt(int place) => _packed[place].Entry;
+
+    /// <summary>The entry of a lock if it is packed, which it stays.</summary>
+    public LockEntry? FindPacked(ulong number) => PlaceOf(number) is >= 0 and int place ? PackedAt(place) : null;
+
+    /// <summary>Returns all entries for good. The core may still read them, so their grants must not change.</summary>
+    public void EndLending()
+    {
+        for (int place = 0; place < PackedCount; place++)
+        {
+            Lender?.TakeBack(PackedAt(place));
+        }
+
+        Lender = null;
+    }
 
     public bool TryGetValue(ulong number, [NotNullWhen(true)] out LocalLock? found)
     {
@@ -54,12 +71,7 @@ internal sealed class LocalLocks(int unpacked)
             return true;
         }
 
-        int place = _packed.FirstNumbered((uint)number);
-        while (place >= 0 && _packed[place].Number != number)
-        {
-            place = _packed.NextNumbered(place);
-        }
-
+        int place = PlaceOf(number);
         found = place >= 0 ? Unpack(place) : null;
         return found is not null;
     }
@@ -181,6 +193,7 @@ internal sealed class LocalLocks(int unpacked)
 
     public void Clear()
     {
+        EndLending();
         _locks.Clear();
         _routes.Clear();
         _packed.Clear();
@@ -189,6 +202,17 @@ internal sealed class LocalLocks(int unpacked)
         Last = null;
         _next = null;
         _inTurn = null;
+    }
+
+    private int PlaceOf(ulong number)
+    {
+        int place = _packed.FirstNumbered((uint)number);
+        while (place >= 0 && PackedAt(place).IdNumber != number)
+        {
+            place = _packed.NextNumbered(place);
+        }
+
+        return place;
     }
 
     private void Append(LocalLock added)
@@ -211,26 +235,20 @@ internal sealed class LocalLocks(int unpacked)
     {
         Remove(old);
         RemoveRoute(old.Route);
-        _packed.AddNumber(_packed.Add(new PackedHold
-        {
-            Name = old.Route.Name,
-            Owner = old.Owner,
-            Number = old.Number,
-            Token = old.Token,
-            Master = old.Route.Master,
-            Since = (uint)old.Route.Since.Value,
-            Operation = checked((ushort)old.Operation),
-            Mode = old.Mode,
-        }));
+        LockEntry entry = Lender?.Lend(old) ?? LockEntry.For(old);
+        entry.Master = old.Route.Master;
+        entry.Since = (uint)old.Route.Since.Value;
+        entry.Operation = checked((ushort)old.Operation);
+        _packed.AddNumber(_packed.Add(new PackedHold(entry)));
     }
 
     private LocalLock Unpack(int place)
     {
-        PackedHold packed = _packed[place];
+        LockEntry packed = PackedAt(place);
         _packed.Remove(place);
-        var route = new Route(packed.Name) { Master = packed.Master, Since = new Generation(packed.Since), Locks = 1 };
+        var route = new Route(packed.Resource) { Master = packed.Master, Since = new Generation(packed.Since), Locks = 1 };
         route.IsFirstUse = true;
-        var unpacked = new LocalLock(packed.Number, route, packed.Owner)
+        var unpacked = new LocalLock(packed.IdNumber, route, packed.Owner)
         {
             State = LocalLockState.Held,
             IsHeld = true,
@@ -240,6 +258,8 @@ internal sealed class LocalLocks(int unpacked)
             Operation = packed.Operation,
             SentOperation = packed.Operation,
         };
+        packed.Operation = 0;
+        Lender?.TakeBack(packed);
         AddRoute(route);
         Append(unpacked);
         return unpacked;

@@ -228,7 +228,7 @@ internal sealed class UserTries(LockSpaceCore core, UserLocks users)
 
         (open.Refusal, open.AttemptedAt) = (null, users.Now);
         _byLock.Remove(refusal.Id);
-        _byLock[asked.Id] = open;
+        _byLock[users.IdOf(asked)] = open;
     }
 
     private void GiveUp(OpenTry open)

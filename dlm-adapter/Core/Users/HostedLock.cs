@@ -1,15 +1,15 @@
+using Cluster.Locks.Mastering;
+
 namespace Cluster.Locks.Hosting;
 
 /// <summary>
 /// One lock of one user, as the host sees it. The host calls the four reports under its gate, in order: they must be short and
 /// never wait. They may call the host again.
 /// </summary>
-internal abstract class HostedLock
+internal abstract class HostedLock : LockEntry
 {
     // There may be millions, so a plain grant is kept in its parts, and all that few locks have is an object of its own.
-    private FencingToken _token;
-    private LockMode _mode;
-    private bool _isGranted;
+    private bool _isPlain;
     private Extras? _extras;
 
     /// <summary>Where the lock stands; the host's.</summary>
@@ -18,25 +18,20 @@ internal abstract class HostedLock
     /// <summary>When the newest request or conversion was made, as <see cref="LockWaits"/> has it; the host's.</summary>
     internal uint AskedAt { get; set; }
 
-    /// <summary>Its number in the core; the host's.</summary>
-    internal LockId Id { get; set; }
-
-    /// <summary>What it is on; the host's.</summary>
-    internal ResourceName Resource { get; set; }
-
     /// <summary>It outlives its user; the host's.</summary>
     internal bool IsPersistent { get; set; }
 
     /// <summary>What is held; null before the first grant. The host's.</summary>
     internal LockGrant? Held
     {
-        get => _isGranted ? new LockGrant(_mode, _token, Demoted: false) : _extras?.Held;
+        get => _isPlain ? new LockGrant(Mode, Token, Demoted: false) : _extras?.Held;
         set
         {
-            (_isGranted, _mode, _token) = value is { IsPlain: true } plain ? (true, plain.Mode, plain.Token) : default;
-            if (_extras is not null || (value is not null && !_isGranted))
+            SetGrant(value?.Mode ?? default, value?.Token ?? default);
+            _isPlain = value is { IsPlain: true };
+            if (_extras is not null || (value is not null && !_isPlain))
             {
-                (_extras ??= new()).Held = _isGranted ? null : value;
+                MakeExtras().Held = _isPlain ? null : value;
             }
         }
     }
@@ -59,10 +54,13 @@ internal abstract class HostedLock
     /// <summary>Requested, and neither refused nor released since.</summary>
     internal bool Exists => State is not (HostedLockState.New or HostedLockState.Gone);
 
+    /// <summary>Null while it has needed none.</summary>
+    private protected Extras? KnownExtras => _extras;
+
     internal void Attach(HostedLock below)
     {
-        (below._extras ??= new()).Parent = this;
-        ((_extras ??= new()).SubLocks ??= []).Add(below);
+        below.MakeExtras().Parent = this;
+        (MakeExtras().SubLocks ??= []).Add(below);
     }
 
     internal void Detach()
@@ -84,14 +82,14 @@ internal abstract class HostedLock
     protected internal abstract void OnBlocking(LockMode mode);
 
     /// <summary>A glimpse wants its value. To be answered once, perhaps later; by default it has none.</summary>
-    protected internal virtual void OnGlimpse(Action<Mastering.WriterAnswer> reply) =>
-        reply(new(Mastering.WriterOutcome.Answered));
+    protected internal virtual void OnGlimpse(Action<WriterAnswer> reply) =>
+        reply(new(WriterOutcome.Answered));
 
     /// <summary>
     /// The lock is in the way of a try. Before it answers, the user's side passes on the releases that it has accepted, and gives
-    /// up what only a cache keeps. Null: it calls <see cref="Mastering.LockSpaceCore.AnswerUse"/> in a later step, or never.
+    /// up what only a cache keeps. Null: it calls <see cref="LockSpaceCore.AnswerUse"/> in a later step, or never.
     /// </summary>
-    protected internal virtual Mastering.LockUse? OnUseQuestion(Mastering.UseQuestion question) => Mastering.LockUse.InUse;
+    protected internal virtual LockUse? OnUseQuestion(UseQuestion question) => LockUse.InUse;
 
     /// <summary>Its user learns of a loss only from the end of the lock space.</summary>
     protected internal virtual bool IsLostOnlyWithSpace => false;
@@ -99,7 +97,12 @@ internal abstract class HostedLock
     /// <summary>The space has ended with this lock in it, or the lock alone is lost. The last report.</summary>
     protected internal abstract void OnLost(string reason);
 
-    private sealed class Extras
+    private protected Extras MakeExtras() => _extras ??= NewExtras();
+
+    private protected virtual Extras NewExtras() => new();
+
+    /// <summary>What most locks never need. Under the gate.</summary>
+    private protected class Extras
     {
         public LockGrant? Held;
         public HostedLock? Parent;

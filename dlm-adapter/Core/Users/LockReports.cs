@@ -49,6 +49,7 @@ internal sealed class LockReports(LockSpaceCore core, UserLocks users)
             return;
         }
 
+        users.Recall(asked);
         if (completion.Status == LockStatus.Lost)
         {
             ReportLoss(asked);
@@ -111,7 +112,7 @@ internal sealed class LockReports(LockSpaceCore core, UserLocks users)
         // The failure ends the member, which tells every user.
         Invariant.Check(!lost.IsLostOnlyWithSpace, "a held lock is in its master's table");
         lost.Held = new LockGrant(LockMode.NL, FencingToken.None, Demoted: true);
-        lost.OnLost(core.Effects.Missing.Contains(lost.Id)
+        lost.OnLost(core.Effects.Missing.Contains(users.IdOf(lost))
             ? $"the master of '{lost.Resource}' does not know this lock, so another may hold it; report this as a bug"
             : $"the replayed lock on '{lost.Resource}' was given away meanwhile");
         if (lost is HostedOrphan outdated)

@@ -70,7 +70,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
     }
 
     /// <summary>Gives the core the held locks and the tokens that were used up, and adds the locks to the member's.</summary>
-    public void Record(LargeMap<LockId, HostedLock> locks)
+    public void Record()
     {
         if (IsEmpty)
         {
@@ -81,9 +81,9 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
         foreach ((HostedLock held, string? owner) in _entries.AsSpan(0, Count))
         {
             LockGrant grant = held.Held!.Value;
-            held.Id = core.RecordGrant(held.Resource, grant.Mode, owner, grant.Token);
+            held.IdNumber = core.RecordGrant(held.Resource, grant.Mode, owner, grant.Token).Number;
             core.Summary?.Remove(held.Resource); // The core has counted it again.
-            locks.Add(held);
+            users.Add(held);
         }
 
         Clear();
@@ -98,15 +98,15 @@ internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
     /// <summary>
     /// The space ends, perhaps because the core has failed: adds the locks to the member's, under unused numbers.
     /// </summary>
-    public void HandOver(LargeMap<LockId, HostedLock> locks)
+    public void HandOver()
     {
         for (int at = 0; at < Count; at++)
         {
             HostedLock held = _entries[at].Lock;
-            if (held.Id == default)
+            if (held.IdNumber == 0)
             {
-                held.Id = new LockId(core.Self, ulong.MaxValue - (ulong)at);
-                locks.Add(held);
+                held.IdNumber = ulong.MaxValue - (ulong)at;
+                users.Add(held);
             }
         }
 

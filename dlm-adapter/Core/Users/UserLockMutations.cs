@@ -15,6 +15,9 @@ internal enum UserLockMutations
     /// <summary>Leave the conversion of an orphan in its queue.</summary>
     OrphanKeepsConverting = 1 << 2,
 
+    /// <summary>Release a lock, or pass it on, while it is the core's entry.</summary>
+    EntryNotRecalled = 1 << 3,
+
     /// <summary>Refuse a try for a lock that was released, or that only a cache keeps.</summary>
     FirstRefusalReported = 1 << 12,
 }

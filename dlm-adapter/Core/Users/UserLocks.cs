@@ -9,16 +9,22 @@ namespace Cluster.Locks.Hosting;
 /// grants. The shell calls <see cref="BeginStep"/> before each input to this or the core, and <see cref="LockReports.Deliver"/>
 /// after it. A report may begin another step, which may end the member.
 /// </summary>
-internal sealed class UserLocks
+internal sealed class UserLocks : IEntryLender
 {
     private const LockFlags OfOrphans = LockFlags.Persistent | LockFlags.Orphan;
 
     private readonly LockSpaceCore _core;
-    private readonly LargeMap<LockId, HostedLock> _locks = new(static each => each.Id);
+    private readonly LocalLocks _inCore;
+
+    // Without those that are lent to the core.
+    private readonly LargeMap<ulong, HostedLock> _locks = new(static each => each.IdNumber);
+    private int _count;
 
     public UserLocks(LockSpaceCore core, HostCounters counters, LockTableMutations orphanMutations = default)
     {
         _core = core;
+        _inCore = core.Parts.Locks;
+        _inCore.Lender = this;
         Counters = counters;
         Unrecorded = new UnrecordedGrants(core, this);
         Orphans = new OrphanTable(this, new OrphanRules(orphanMutations));
@@ -47,13 +53,18 @@ internal sealed class UserLocks
     public bool IsEnded { get; private set; }
 
     /// <summary>Locks, waiting requests and orphans. After the end: the locks that users may still act on.</summary>
-    public int Count => _locks.Count + Unrecorded.Count;
+    public int Count => _count + Unrecorded.Count;
 
-    public HostedLock? Find(LockId id) => _locks.TryGetValue(id, out HostedLock? found) ? found : null;
+    public HostedLock? Find(LockId id) => id.Owner != _core.Self ? null
+        : _locks.TryGetValue(id.Number, out HostedLock? found) ? found
+        : IsEnded ? null
+        : _inCore.FindPacked(id.Number) as HostedLock;
+
+    public LockId IdOf(HostedLock held) => new(_core.Self, held.IdNumber);
 
     public void BeginStep(MonotonicTime now)
     {
-        Unrecorded.Record(_locks);
+        Unrecorded.Record();
         Now = now;
         Counters.Waits.Begin(now);
     }
@@ -78,7 +89,8 @@ internal sealed class UserLocks
 
         try
         {
-            asked.Id = _core.Request(resource, mode, flags & ~LockFlags.Persistent, Now, terms, ParentOf(parent, resource));
+            LockId above = ParentOf(parent, resource);
+            asked.IdNumber = _core.Request(resource, mode, flags & ~LockFlags.Persistent, Now, terms, above).Number;
         }
         catch (ArgumentException e)
         {
@@ -92,8 +104,8 @@ internal sealed class UserLocks
         asked.AskedAt = Counters.Waits.Now;
         parent?.Attach(asked);
         Counters.Waiting++;
-        _locks.Add(asked);
-        Tries.Begin(asked.Id, mode, flags & ~LockFlags.Persistent, terms, value: default);
+        Add(asked);
+        Tries.Begin(IdOf(asked), mode, flags & ~LockFlags.Persistent, terms, value: default);
     }
 
     public void Convert(HostedLock held, LockMode mode, LockFlags flags, in WaitTerms terms, ValueContents value)
@@ -101,7 +113,7 @@ internal sealed class UserLocks
         LockCallResult result;
         try
         {
-            result = _core.Convert(held.Id, mode, flags, Now, terms, value);
+            result = _core.Convert(IdOf(held), mode, flags, Now, terms, value);
         }
         catch (ArgumentException e)
         {
@@ -115,13 +127,13 @@ internal sealed class UserLocks
             held.State = HostedLockState.Converting;
             held.AskedAt = Counters.Waits.Now;
             Counters.Waiting++;
-            Tries.Begin(held.Id, mode, flags, terms, value);
+            Tries.Begin(IdOf(held), mode, flags, terms, value);
             return;
         }
 
         if (result != LockCallResult.InvalidArgument)
         {
-            throw new InvalidOperationException($"lock {held.Id} is held and idle, but its conversion was answered {result}");
+            throw new InvalidOperationException($"lock {IdOf(held)} is held and idle, but its conversion was answered {result}");
         }
 
         Counters.Refused++;
@@ -136,12 +148,14 @@ internal sealed class UserLocks
         {
             if (asked.IsHeld)
             {
-                return _core.Convert(asked.Id, terms.Mode, terms.Flags, Now, terms.Wait, terms.Value) == LockCallResult.Accepted;
+                LockCallResult result = _core.Convert(IdOf(asked), terms.Mode, terms.Flags, Now, terms.Wait, terms.Value);
+                return result == LockCallResult.Accepted;
             }
 
-            LockId id = _core.Request(asked.Resource, terms.Mode, terms.Flags, Now, terms.Wait, asked.Parent?.Id ?? default);
-            _locks.Remove(asked.Id);
-            asked.Id = id;
+            LockId above = asked.Parent is { } parent ? IdOf(parent) : default;
+            LockId id = _core.Request(asked.Resource, terms.Mode, terms.Flags, Now, terms.Wait, above);
+            _locks.Remove(asked.IdNumber);
+            asked.IdNumber = id.Number;
             _locks.Add(asked);
             return true;
         }
@@ -156,8 +170,8 @@ internal sealed class UserLocks
     {
         if (held.State == HostedLockState.Converting)
         {
-            Tries.Cancel(held.Id);
-            _core.Cancel(held.Id, Now);
+            Tries.Cancel(IdOf(held));
+            _core.Cancel(IdOf(held), Now);
         }
     }
 
@@ -171,7 +185,7 @@ internal sealed class UserLocks
 
         ReleaseSubLocks(held, flags);
         bool isIdle = held.State == HostedLockState.Held;
-        bool mayBeRefused = Tries.Forget(held.Id) && !held.IsHeld;
+        bool mayBeRefused = Tries.Forget(IdOf(held)) && !held.IsHeld;
         Remove(held);
         if (IsEnded)
         {
@@ -182,11 +196,11 @@ internal sealed class UserLocks
 
         // Only a user that has the value block can have changed it, so only its release may invalidate it.
         LockCallResult result = held.Held is { Value.IsNone: false }
-            ? _core.Unlock(held.Id, Now, flags | LockFlags.ForceUnlock, value)
-            : _core.Unlock(held.Id, Now, LockFlags.ForceUnlock);
+            ? _core.Unlock(IdOf(held), Now, flags | LockFlags.ForceUnlock, value)
+            : _core.Unlock(IdOf(held), Now, LockFlags.ForceUnlock);
         if (result != LockCallResult.Accepted && !(mayBeRefused && result == LockCallResult.NotFound))
         {
-            throw new InvalidOperationException($"lock {held.Id} was to be given up, but that was answered {result}");
+            throw new InvalidOperationException($"lock {IdOf(held)} was to be given up, but that was answered {result}");
         }
     }
 
@@ -205,13 +219,13 @@ internal sealed class UserLocks
     /// <summary>Turns a lock that was just requested into one that is held. If it is refused later, it gets OnLost.</summary>
     public void Restore(HostedLock asked, LockGrant held, ulong valueSequence, MemberId former)
     {
-        _core.Restore(asked.Id, new RestoredLock(former, held.Token)
+        _core.Restore(IdOf(asked), new RestoredLock(former, held.Token)
         {
             Value = held.Value,
             IsValueValid = held.IsValueValid,
             ValueSequence = valueSequence,
         });
-        Tries.Forget(asked.Id);
+        Tries.Forget(IdOf(asked));
         asked.Held = held;
         asked.State = HostedLockState.Held;
         Counters.Waiting--;
@@ -219,20 +233,21 @@ internal sealed class UserLocks
     }
 
     /// <inheritdoc cref="LockSpaceCore.RestoreConversion"/>
-    public void RestoreConversion(HostedLock held, MemberId former) => _core.RestoreConversion(held.Id, former);
+    public void RestoreConversion(HostedLock held, MemberId former) => _core.RestoreConversion(IdOf(held), former);
 
     /// <summary>Reports every lock as lost. It gives the core no input, because the core may have failed.</summary>
     public void End(string reason)
     {
         IsEnded = true;
         Orphans.End();
-        Unrecorded.HandOver(_locks);
-        foreach (HostedLock held in _locks.Values.OrderBy(each => each.Id.Number).ToArray())
+        Unrecorded.HandOver();
+        _inCore.EndLending();
+        foreach (HostedLock held in _locks.Values.OrderBy(each => each.IdNumber).ToArray())
         {
             held.OnLost(reason);
             if (held is HostedOrphan || !held.IsHeld)
             {
-                _locks.Remove(held.Id); // no user acts on it
+                Forget(held); // no user acts on it
             }
         }
 
@@ -242,15 +257,15 @@ internal sealed class UserLocks
     /// <summary>The lock goes on, with another user.</summary>
     public void TakeOver(HostedLock from, HostedLock to)
     {
-        to.Id = from.Id;
+        Forget(from);
+        to.IdNumber = from.IdNumber;
         to.Resource = from.Resource;
         to.State = from.State;
         to.AskedAt = from.AskedAt;
         to.Held = from.Held;
         to.IsPersistent = true;
         from.State = HostedLockState.Gone;
-        _locks.Remove(to.Id);
-        _locks.Add(to);
+        Add(to);
     }
 
     public void Refuse(HostedLock asked, LockFailure failure, string why)
@@ -260,17 +275,64 @@ internal sealed class UserLocks
         asked.OnFailed(failure, why, held: null);
     }
 
+    /// <summary>Lists a lock that has its number.</summary>
+    public void Add(HostedLock added)
+    {
+        _locks.Add(added);
+        _count++;
+    }
+
     public void Remove(HostedLock gone)
     {
         gone.State = HostedLockState.Gone;
-        _locks.Remove(gone.Id);
+        Forget(gone);
         gone.Detach();
     }
 
-    private static LockId ParentOf(HostedLock? parent, ResourceName resource) => parent switch
+    /// <summary>Has the core unpack a lock if it was lent, so that it may change or go.</summary>
+    public void Recall(HostedLock held)
+    {
+        if (Mutants.IsOn(Mutations, UserLockMutations.EntryNotRecalled))
+        {
+            return;
+        }
+
+        if (held.IsPacked && !IsEnded)
+        {
+            _inCore.TryGetValue(held.IdNumber, out _);
+        }
+    }
+
+    LockEntry? IEntryLender.Lend(LocalLock local)
+    {
+        // Otherwise a completion is on its way to the user.
+        if (!_locks.TryGetValue(local.Number, out HostedLock? held) || held.State != HostedLockState.Held || !held.Matches(local))
+        {
+            return null;
+        }
+
+        _locks.Remove(local.Number);
+        return held;
+    }
+
+    void IEntryLender.TakeBack(LockEntry entry)
+    {
+        if (entry is HostedLock held)
+        {
+            _locks.Add(held);
+        }
+    }
+
+    private void Forget(HostedLock gone)
+    {
+        Recall(gone);
+        _count -= _locks.Remove(gone.IdNumber) ? 1 : 0;
+    }
+
+    private LockId ParentOf(HostedLock? parent, ResourceName resource) => parent switch
     {
         null => default,
-        { IsHeld: true } => parent.Id,
+        { IsHeld: true } => IdOf(parent),
         _ => throw new ArgumentException($"a lock on {resource} was requested below a lock that is not held"),
     };
 }

@@ -16,9 +16,9 @@ internal sealed class HostInquiries(LockSpaceHost host)
         {
             // An unrecorded grant gets its number at the start of the step.
             host.Step(
-                (host.Core, Open: _inquiries, held, topic, tokens, timeout, result),
+                (host.Core, host.Users, Open: _inquiries, held, topic, tokens, timeout, result),
                 static (s, now) =>
-                    s.Open.Add(s.Core.Inquire(s.held.Id, s.topic, s.tokens, now + s.timeout, now), s.result));
+                    s.Open.Add(s.Core.Inquire(s.Users.IdOf(s.held), s.topic, s.tokens, now + s.timeout, now), s.result));
         }
 
         await result.Task.Within(Lanes.Callers, null, host.Loss.Token).EndOn(Lanes.Callers);

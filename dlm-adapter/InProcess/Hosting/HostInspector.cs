@@ -149,10 +149,10 @@ internal sealed partial class HostInspector(LockSpaceHost host, MemberNetwork ne
         };
     }
 
-    private static LockReport ReportOrphan(HostedOrphan orphan) => new()
+    private LockReport ReportOrphan(HostedOrphan orphan) => new()
     {
-        Id = orphan.Id.ToString(),
-        Member = orphan.Id.Owner.Value,
+        Id = host.Users.IdOf(orphan).ToString(),
+        Member = host.Id.Value,
         State = "granted",
         Mode = orphan.Held!.Value.Mode.ToString(),
         Token = orphan.Held!.Value.Token.Value,

@@ -53,10 +53,10 @@ internal sealed class HostReplay(LockSpaceHost host)
         host.Step(host.Users, (users, _) => users.Restore(asked, held, valueSequence, former));
 
     /// <inheritdoc cref="LockSpaceCore.RestoreConversion"/>
-    public void RestoreConversion(HostedLock held, MemberId former) => host.Core.RestoreConversion(held.Id, former);
+    public void RestoreConversion(HostedLock held, MemberId former) => host.Users.RestoreConversion(held, former);
 
     /// <inheritdoc cref="LockSpaceCore.ValueSequenceOf"/>
-    public ulong ValueSequenceOf(HostedLock held) => host.Core.ValueSequenceOf(held.Id);
+    public ulong ValueSequenceOf(HostedLock held) => host.Core.ValueSequenceOf(host.Users.IdOf(held));
 
     /// <summary>Reports under the gate, now and after each recovery, whether all members understand replay.</summary>
     public void WatchRecoveries(Action<bool> watch)

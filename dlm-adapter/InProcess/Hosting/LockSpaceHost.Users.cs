@@ -99,7 +99,7 @@ internal sealed partial class LockSpaceHost
         lock (Gate)
         {
             RecordGrants();
-            return !IsEnded && Core.TryKeepAlone(held.Id);
+            return !IsEnded && Core.TryKeepAlone(Users.IdOf(held));
         }
     }
 

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Locks.Hosting;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering.Tests;
@@ -69,24 +70,39 @@ public sealed class LocksAtRestTests(ITestOutputHelper output)
         Assert.True(space.Granted(next).Token > tokens[7]);
     }
 
-    [Fact]
-    public void One_takes_at_most_300_bytes_with_its_master_and_the_directory()
+    [Theory]
+    [InlineData(false, 300)]
+    [InlineData(true, 320)]
+    public void One_takes_few_bytes_with_its_master_and_the_directory(bool hasUser, int most)
     {
         const long Locks = 100_000;
         LockSpaceCore core = new(new LockSpaceOptions { Self = new MemberId(1) });
         MonotonicTime now = new(1);
         core.SetLease(now + TimeSpan.FromDays(1), now);
         core.Start(new Generation(1), [LockSpaceDriver.MemberOf(1, 0)], [], now);
+        UserLocks? users = hasUser ? new(core, new HostCounters([])) : null;
+        users?.BeginStep(now);
         long before = GC.GetTotalMemory(forceFullCollection: true);
         for (int i = 0; i < Locks; i++)
         {
-            core.Request(ResourceName.Create($"inode/{i}"), LockMode.EX, LockFlags.None, now);
+            ResourceName name = ResourceName.Create($"inode/{i}");
+            if (users is null)
+            {
+                core.Request(name, LockMode.EX, LockFlags.None, now);
+            }
+            else
+            {
+                users.Request(new SilentUser(), name, LockMode.EX, LockFlags.None, terms: default, parent: null);
+                users.Reports.Deliver();
+            }
+
             core.Effects.Clear();
         }
 
         long each = (GC.GetTotalMemory(forceFullCollection: true) - before) / Locks;
         output.WriteLine($"{each} bytes a lock");
-        Assert.InRange(each, 1, 300);
+        Assert.InRange(each, 1, most);
+        Assert.Equal(hasUser ? Locks : 0, users?.Count ?? 0);
         Assert.Equal((Locks, Locks, Locks), (core.Counters.LocalLocks, core.Counters.MasteredLocks, core.Counters.DirectoryEntries));
     }
 
@@ -129,5 +145,18 @@ public sealed class LocksAtRestTests(ITestOutputHelper output)
         }
 
         return locks;
+    }
+
+    private sealed class SilentUser : HostedLock
+    {
+        protected internal override void OnGranted(LockGrant held)
+        {
+        }
+
+        protected internal override void OnFailed(LockFailure failure, string text, LockGrant? held) => Assert.Fail(text);
+
+        protected internal override void OnBlocking(LockMode mode) => Assert.Fail("nobody else asks");
+
+        protected internal override void OnLost(string reason) => Assert.Fail(reason);
     }
 }

@@ -46,13 +46,8 @@ internal sealed class LargeMap<TKey, TValue>(Func<TValue, TKey> keyOf)
         Invariant.Check(isAdded, "a key is added once");
     }
 
-    public void Remove(TKey key)
-    {
-        if (!_few.Remove(key))
-        {
-            _rest.Remove(key);
-        }
-    }
+    /// <summary>False if the key is not here.</summary>
+    public bool Remove(TKey key) => _few.Remove(key) || _rest.Remove(key) is not null;
 
     public void Clear()
     {

@@ -66,10 +66,9 @@ internal sealed partial class Session
         foreach ((int slot, RecordedLock recorded) in record.Read(grants => grants.Place(entry)))
         {
             SessionLock? parent = recorded.Parent == 0 ? null : _locks.GetValueOrDefault(recorded.Parent);
-            SessionLock added = new(this, recorded.Number, adoptsFrom: 0)
+            SessionLock added = new(OwnerOf(recorded.Owner), recorded.Number)
             {
                 Slot = slot,
-                Owner = recorded.Owner,
                 Operations = recorded.Operations,
                 IsAdoption = recorded.IsAdoption,
                 HasNoticeTimeout = recorded.HasNoticeTimeout,
@@ -170,7 +169,7 @@ internal sealed partial class Session
     // Owners and families belong to a session, and this lockd may have value blocks of another size.
     private RecordedLock Adapt(RecordedLock recorded)
     {
-        string? owner = OwnerOf(recorded.Owner);
+        string? owner = OwnerOf(recorded.Owner).Qualified;
         LockGrant held = recorded.Held;
         return recorded with
         {

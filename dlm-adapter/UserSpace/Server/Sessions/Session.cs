@@ -17,8 +17,9 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     // At least those with a request or conversion in flight. Under the space's gate.
     private readonly HashSet<SessionLock> _asking = [];
 
-    // The latest owner, whose locks share one text. Under the space's gate.
-    private (string? Name, string? Qualified) _owner;
+    // Of the locks without an owner's name, and the latest with one. Under the space's gate.
+    private LockOwner? _nameless;
+    private LockOwner? _named;
     private bool _goodbye;
 
     public ulong Number { get; } = number;
@@ -145,16 +146,9 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
 
     public static WaitTerms TermsOf(DeadlockTerms? terms, string? owner) => new(owner, terms?.Priority ?? 0, terms.ToInterval());
 
-    // Two sessions may give their owners the same names.
-    private string? OwnerOf(string? name)
-    {
-        if (!string.IsNullOrEmpty(name) && name != _owner.Name)
-        {
-            _owner = (name, $"{name} (process {Process.Id}, session {Number})");
-        }
-
-        return string.IsNullOrEmpty(name) ? null : _owner.Qualified;
-    }
+    private LockOwner OwnerOf(string? name) => string.IsNullOrEmpty(name) ? _nameless ??= new(this, name: null)
+        : name == _named?.Name ? _named
+        : _named = new(this, name);
 
     private bool Handle(ClientMessage message)
     {
@@ -225,10 +219,13 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             return;
         }
 
-        SessionLock added = new(this, request.Lock, request.FormerProcess);
-        added.IsAdoption = ((LockFlags)request.Flags & LockFlags.Orphan) != 0;
-        (added.Owner, added.Asked) = (request.Owner, range is null ? mode : LockMode.NL);
-        added.HasNoticeTimeout = !request.NoNoticeTimeout;
+        SessionLock added = new(OwnerOf(request.Owner), request.Lock)
+        {
+            FormerProcess = request.FormerProcess,
+            IsAdoption = ((LockFlags)request.Flags & LockFlags.Orphan) != 0,
+            Asked = range is null ? mode : LockMode.NL,
+            HasNoticeTimeout = !request.NoNoticeTimeout,
+        };
         if (!_locks.TryAdd(added))
         {
             throw new InvalidDataException($"lock number {request.Lock} is in use in this session; each lock needs a number of its own");
@@ -241,7 +238,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             flags |= LostLocks.Yield(this, parent, resource, mode, flags, range);
         }
 
-        WaitTerms terms = TermsOf(request.Deadlock, OwnerOf(request.Owner)) with { Range = range };
+        WaitTerms terms = TermsOf(request.Deadlock, added.Owner) with { Range = range };
         Space.Request(added, resource, mode, flags, terms, parent);
         NoteIfAsking(added);
     }

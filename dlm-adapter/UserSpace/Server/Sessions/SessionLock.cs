@@ -5,25 +5,29 @@ using Cluster.Locks.UserSpace.Protocol;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>A client's lock in the lock space: passes on what the space says.</summary>
-internal sealed class SessionLock(Session session, ulong number, int adoptsFrom) : HostedLock, IClientLock
+/// <remarks>There may be millions. It takes 104 bytes, and one byte more would cost eight.</remarks>
+internal sealed class SessionLock(LockOwner owner, ulong number) : HostedLock, IClientLock
 {
     // Far above the numbers of sessions, and within what released tools take for one.
     private const uint FirstAlias = 1_000_000_000;
 
     private static uint s_aliases;
 
-    // Under the space's gate.
-    private Rarities? _rare = adoptsFrom == 0 ? null : new() { AdoptsFrom = adoptsFrom };
+    private readonly RequestTerms _terms;
 
-    public Session Session => session;
+    public Session Session => owner.Session;
 
     public ulong Number => number;
 
     /// <summary>As the client named it.</summary>
-    public string? Owner { get; set; }
+    public string? OwnerName => owner.Name;
 
     /// <summary>The mode of its first request, if that is for the whole resource.</summary>
-    public LockMode Asked { get; set; }
+    public LockMode Asked
+    {
+        get => (LockMode)(_terms & RequestTerms.Mode);
+        init => _terms |= (RequestTerms)value & RequestTerms.Mode;
+    }
 
     /// <summary>Its place in the <see cref="GrantRecord"/>; 0: none.</summary>
     public int Slot { get; set; }
@@ -32,29 +36,53 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
     public bool IsForgotten { get; set; }
 
     /// <summary>The client may have missed that a former lockd demoted it, so the next answer reports that.</summary>
-    public bool OwesDemotion { get; set; }
+    public bool OwesDemotion
+    {
+        get => Rare is { OwesDemotion: true };
+        set => (value ? MakeRare() : Rare)?.OwesDemotion = value;
+    }
 
     /// <summary>How many requests and conversions the client has sent for it.</summary>
     public uint Operations { get; set; } = 1;
 
     /// <summary>It was requested to adopt an orphan.</summary>
-    public bool IsAdoption { get; set; }
+    public bool IsAdoption
+    {
+        get => (_terms & RequestTerms.Adoption) != 0;
+        init => _terms |= value ? RequestTerms.Adoption : 0;
+    }
 
     /// <summary>Whether a blocking notice starts a deadline, where the lock space sets one.</summary>
-    public bool HasNoticeTimeout { get; set; }
+    public bool HasNoticeTimeout
+    {
+        get => (_terms & RequestTerms.NoticeTimeout) != 0;
+        init => _terms |= value ? RequestTerms.NoticeTimeout : 0;
+    }
+
+    /// <inheritdoc cref="AdoptsFrom"/>
+    public int FormerProcess
+    {
+        get => Rare?.FormerProcess ?? 0;
+        init => (value == 0 ? null : MakeRare())?.FormerProcess = value;
+    }
 
     /// <summary>The session number under which it was listed, if that is not its session's.</summary>
-    public uint? Alias => _rare?.Alias;
+    public uint? Alias => Rare?.Alias;
 
-    internal override int AdoptsFrom => _rare?.AdoptsFrom ?? 0;
+    internal override int AdoptsFrom => FormerProcess;
+
+    internal override string? Owner => owner.Qualified;
+
+    // Under the space's gate.
+    private Rarities? Rare => (Rarities?)KnownExtras;
 
     /// <summary>A grant as the client gets it, and replays it. Under the space's gate.</summary>
     public Held ToHeld(LockGrant grant)
     {
         Held held = grant.ToWire();
-        if (session.Replay is { } replay)
+        if (Session.Replay is { } replay)
         {
-            held.ValueSequence = grant.Value.IsNone ? 0 : session.Space.Replay.ValueSequenceOf(this);
+            held.ValueSequence = grant.Value.IsNone ? 0 : Session.Space.Replay.ValueSequenceOf(this);
             held.Seal = replay.Seals.SealOf(PlaceIn(replay.Seals), held);
         }
 
@@ -71,13 +99,13 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
         if (withAnswer && State == HostedLockState.Held)
         {
-            session.Send(_rare?.Failure ?? new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
+            Session.Send(Rare?.Failure ?? new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
         }
 
-        session.Notices?.OnProgress(this); // The client may see the notice for the first time.
-        for (PendingNotices notices = _rare?.Notices ?? default; notices.TryTake(held.Mode, out LockMode blocked);)
+        Session.Notices?.OnProgress(this); // The client may see the notice for the first time.
+        for (PendingNotices notices = Rare?.Notices ?? default; notices.TryTake(held.Mode, out LockMode blocked);)
         {
-            session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = blocked.ToWire() } });
+            Session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = blocked.ToWire() } });
         }
     }
 
@@ -87,39 +115,39 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         : [];
 
     /// <summary>An operator has ended it or a master has refused it, and its session goes on. Under the space's gate.</summary>
-    public void NoteEnded() => (_rare ??= new()).IsEnded = true;
+    public void NoteEnded() => MakeRare().IsEnded = true;
 
     public LockProcess DescribeProcess() => new()
     {
-        Id = session.Process.Id,
-        Command = session.Client.Command,
-        Session = session.Inquiries.Hello.TakesLockEnded ? TakeAlias() : session.Number,
-        SessionEnded = (session.IsEnded && !session.IsInDoubt) || _rare is { IsEnded: true } ? true : null,
-        InDoubt = session.IsInDoubt ? true : null,
-        Evicted = session.IsEvicted ? true : null,
-        NoticeLeftMs = session.Notices?.MillisecondsLeft(this),
+        Id = Session.Process.Id,
+        Command = Session.Client.Command,
+        Session = Session.Inquiries.Hello.TakesLockEnded ? TakeAlias() : Session.Number,
+        SessionEnded = (Session.IsEnded && !Session.IsInDoubt) || Rare is { IsEnded: true } ? true : null,
+        InDoubt = Session.IsInDoubt ? true : null,
+        Evicted = Session.IsEvicted ? true : null,
+        NoticeLeftMs = Session.Notices?.MillisecondsLeft(this),
     };
 
     protected internal override void OnGranted(LockGrant held)
     {
-        _rare?.Failure = null;
-        _rare?.Notices = default;
-        session.NoteAnswered(this);
+        Rare?.Failure = null;
+        Rare?.Notices = default;
+        Session.NoteAnswered(this);
         held = Record(held, Operations);
 
         // A session that has ended is about to give up this request, too.
-        if (session.IsEnded)
+        if (Session.IsEnded)
         {
             return;
         }
 
-        if (held.IsPlain && session.DirectLink is { } link)
+        if (held.IsPlain && Session.DirectLink is { } link)
         {
             SendPlain(link, held);
         }
         else
         {
-            session.Send(new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
+            Session.Send(new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
         }
     }
 
@@ -127,47 +155,47 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
     {
         if (held is null)
         {
-            session.Forget(number); // Before the answer: the client may use the number again once it has it.
+            Session.Forget(number); // Before the answer: the client may use the number again once it has it.
         }
         else
         {
             held = Record(held.Value, Operations - 1);
         }
 
-        if (!session.IsEnded)
+        if (!Session.IsEnded)
         {
             ServerMessage failed = Session.ToFailed(number, failure, text, held is { } kept ? ToHeld(kept) : null);
             if (held is not null)
             {
-                (_rare ??= new()).Failure = failed;
+                MakeRare().Failure = failed;
             }
 
-            session.Send(failed);
+            Session.Send(failed);
         }
     }
 
     protected internal override void OnBlocking(LockMode mode)
     {
-        (_rare ??= new()).Notices.Add(mode);
+        MakeRare().Notices.Add(mode);
         if (HasNoticeTimeout)
         {
-            session.Notices?.OnNotice(this);
+            Session.Notices?.OnNotice(this);
         }
 
-        session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = mode.ToWire() } });
+        Session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = mode.ToWire() } });
     }
 
-    protected internal override void OnGlimpse(Action<Mastering.WriterAnswer> reply) => session.Inquiries.Ask(number, reply);
+    protected internal override void OnGlimpse(Action<Mastering.WriterAnswer> reply) => Session.Inquiries.Ask(number, reply);
 
     protected internal override Mastering.LockUse? OnUseQuestion(Mastering.UseQuestion question) =>
-        session.Inquiries.AskUse(number, question);
+        Session.Inquiries.AskUse(number, question);
 
     protected internal override void OnLost(string reason)
     {
         // When the space ends, the session tells its client once for all locks. Otherwise this one alone is lost.
-        if (!session.Space.Loss.IsLost)
+        if (!Session.Space.Loss.IsLost)
         {
-            session.LogRefusal(reason);
+            Session.LogRefusal(reason);
             if (Held is { } refused)
             {
                 Record(refused, Operations);
@@ -176,40 +204,43 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
             // Not on this thread: the space is in the middle of its reports, and ending a session gives up requests.
             _ = Task.Run(() =>
             {
-                if (session.TryEndRefused(this, reason))
+                if (Session.TryEndRefused(this, reason))
                 {
                     return;
                 }
 
-                session.End(reason);
-                session.Evict();
-                if (session.IsInDoubt)
+                Session.End(reason);
+                Session.Evict();
+                if (Session.IsInDoubt)
                 {
-                    session.Drop(this); // The record was out of date, so the client has released it long ago.
+                    Session.Drop(this); // The record was out of date, so the client has released it long ago.
                 }
             });
         }
     }
 
+    private protected override Extras NewExtras() => new Rarities();
+
+    private Rarities MakeRare() => (Rarities)MakeExtras();
+
     private void SendPlain(StreamLink link, LockGrant grant)
     {
         Span<byte> held = stackalloc byte[PlainWriter.MaxBytes], message = stackalloc byte[PlainWriter.MaxBytes];
         held = held[..PlainWriter.WriteHeld(grant.Mode.ToWire(), grant.Token.Value, held)];
-        ulong seal = session.Replay?.Seals is { } seals ? seals.SealOf(PlaceIn(seals), held) : 0;
+        ulong seal = Session.Replay?.Seals is { } seals ? seals.SealOf(PlaceIn(seals), held) : 0;
         link.TrySend(message[..PlainWriter.WriteGranted(number, held, seal, message)]);
     }
 
     // What its grants are sealed to.
     private ulong PlaceIn(LockSeals seals) =>
-        seals.PlaceOf((Parent as SessionLock)?.PlaceIn(seals) ?? session.TopPlace, Resource.Text);
+        seals.PlaceOf((Parent as SessionLock)?.PlaceIn(seals) ?? Session.TopPlace, Resource.Text);
 
     // The Python client of 0.8.0 had a session for each lock, so scripts end one lock by the session that is listed for it.
     private uint TakeAlias()
     {
-        lock (session.Space.Gate)
+        lock (Session.Space.Gate)
         {
-            _rare ??= new();
-            return _rare.Alias ??= FirstAlias + (Interlocked.Increment(ref s_aliases) % FirstAlias);
+            return MakeRare().Alias ??= FirstAlias + (Interlocked.Increment(ref s_aliases) % FirstAlias);
         }
     }
 
@@ -222,22 +253,31 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
             OwesDemotion = false;
         }
 
-        if (Slot != 0 || (!session.IsEnded && !IsForgotten))
+        if (Slot != 0 || (!Session.IsEnded && !IsForgotten))
         {
-            session.Record?.Write(this, operations);
+            Session.Record?.Write(this, operations);
         }
 
         return held;
     }
 
-    /// <summary>What most locks never need.</summary>
-    private sealed class Rarities
+    [Flags]
+    private enum RequestTerms : byte
+    {
+        Mode = 0x0F,
+        Adoption = 0x10,
+        NoticeTimeout = 0x20,
+    }
+
+    private sealed class Rarities : Extras
     {
         // What a client that has lost its connection may have missed.
         public ServerMessage? Failure;
         public PendingNotices Notices;
 
-        public int AdoptsFrom { get; init; }
+        public int FormerProcess { get; set; }
+
+        public bool OwesDemotion { get; set; }
 
         public uint? Alias { get; set; }
 

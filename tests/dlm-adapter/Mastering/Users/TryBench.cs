@@ -35,7 +35,7 @@ internal sealed class TryBench
 
     public User Ask(ulong member, LockMode mode, LockFlags flags = LockFlags.NoQueue, LockRange? range = null)
     {
-        User user = new();
+        User user = new() { Member = Space[member].Self };
         WaitTerms terms = new() { Range = range is { } part ? new RangeTerms(part) : null };
         Do(member, users => users.Request(user, ResourceName.Create("r"), mode, flags, terms, parent: null));
         return user;
@@ -67,6 +67,8 @@ internal sealed class TryBench
 
     internal sealed class User : HostedLock
     {
+        public Membership.MemberId Member { get; init; }
+
         public List<string> Reports { get; } = [];
 
         public Func<UseQuestion, LockUse?> Answer { get; set; } = _ => LockUse.InUse;

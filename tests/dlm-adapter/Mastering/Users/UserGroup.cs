@@ -6,7 +6,7 @@ using Cluster.Membership;
 namespace Cluster.Locks.Mastering.Tests.Simulation;
 
 /// <summary>Members that run <see cref="UserLocks"/> on real cores, and the messages between them.</summary>
-internal sealed class UserGroup(LockTableMutations orphanMutations, UserLockMutations mutations)
+internal sealed class UserGroup(LockTableMutations orphanMutations, UserLockMutations mutations, int locksAtHand)
 {
     private readonly List<(MemberId From, OutgoingMessage Sent)> _underWay = [];
     private MonotonicTime _now = new(1_000_000_000);
@@ -18,7 +18,7 @@ internal sealed class UserGroup(LockTableMutations orphanMutations, UserLockMuta
     public Member Join(int slot)
     {
         GroupMember identity = LockSpaceDriver.MemberOf(++_lastMember, slot);
-        LockSpaceCore core = new(new LockSpaceOptions { Self = identity.Id });
+        LockSpaceCore core = new(new LockSpaceOptions { Self = identity.Id, LocksAtHand = locksAtHand });
         core.SetLease(MonotonicTime.DistantFuture, _now);
         UserLocks users = new(core, new HostCounters([]), orphanMutations) { KeepsOrphans = true, Mutations = mutations };
         Members.Add(new Member(identity, core, users));

@@ -12,7 +12,7 @@ internal sealed class UserSimulation(int seed, LockTableMutations orphanMutation
     private static readonly ResourceName[] Names = [.. "abcd".Select(letter => ResourceName.Create($"{letter}"))];
 
     private readonly Random _random = new(seed);
-    private readonly UserGroup _group = new(orphanMutations, mutations);
+    private readonly UserGroup _group = new(orphanMutations, mutations, locksAtHand: seed % 3 == 0 ? int.MaxValue : 0);
     private readonly List<User> _users = [];
     private readonly Dictionary<string, FencingToken> _lastWriter = [];
     private int _lastProcess;
@@ -31,6 +31,7 @@ internal sealed class UserSimulation(int seed, LockTableMutations orphanMutation
             member = _random.Next(4) == 0 || member.Users.IsEnded ? Pick(_group.Members) : member;
             List<User> own = _users.FindAll(each => each.Member == member);
             Act(member, own.Count == 0 ? null : Pick(own));
+            CheckEntries(member);
         }
 
         while (_users.Count > 0)
@@ -52,6 +53,19 @@ internal sealed class UserSimulation(int seed, LockTableMutations orphanMutation
     }
 
     private T Pick<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
+
+    // Wherever a held lock's entry is, it is found, and counted once.
+    private void CheckEntries(UserGroup.Member member)
+    {
+        UserLocks users = member.Users;
+        List<User> own = _users.FindAll(each => each.Member == member);
+        Check(users.IsEnded || users.Count == own.Count, $"entry: {users.Count} for {own.Count} locks");
+        foreach (User user in own.Where(each => !each.IsOrphan && each.IdNumber != 0))
+        {
+            Check(users.Find(users.IdOf(user)) == user, $"entry: none for {user.Path}");
+            Reached.Add(user.IsPacked ? "lent" : "not lent");
+        }
+    }
 
     private void Act(UserGroup.Member member, User? user)
     {
@@ -212,7 +226,7 @@ internal sealed class UserSimulation(int seed, LockTableMutations orphanMutation
 
         public bool IsLost { get; private set; }
 
-        public LockMode? Mode { get; set; }
+        public new LockMode? Mode { get; set; }
 
         public LockMode Wanted { get; set; }
 

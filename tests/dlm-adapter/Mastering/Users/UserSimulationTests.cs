@@ -14,7 +14,7 @@ public sealed class UserSimulationTests
     {
         HashSet<string> wanted =
         [
-            "released unrecorded", "no orphan", "orphan Held", "orphan Converting", "restored",
+            "released unrecorded", "no orphan", "orphan Held", "orphan Converting", "restored", "lent",
             "adoption accepted", "adoption NotFound", "adoption NotAvailable",
         ];
         Assert.Superset(wanted, Run(default, default));
@@ -31,6 +31,7 @@ public sealed class UserSimulationTests
     [InlineData(nameof(UserLockMutations.UnrecordedTokensReused), "S6")]
     [InlineData(nameof(UserLockMutations.UnrecordedHolderIgnored), "S8")]
     [InlineData(nameof(UserLockMutations.OrphanKeepsConverting), "orphan waits")]
+    [InlineData(nameof(UserLockMutations.EntryNotRecalled), "entry")]
     public void A_mutant_of_the_users_locks_is_caught(string mutation, string promise) =>
         AssertCaught(promise, default, Enum.Parse<UserLockMutations>(mutation));
 

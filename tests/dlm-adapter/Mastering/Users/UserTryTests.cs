@@ -131,7 +131,7 @@ public sealed class UserTryTests
         User holder = bench.Hold(2, LockMode.EX);
         bench.Space.Kill(2);
         bench.Space.StopAll(1, 2);
-        bench.Space.Do(1, core => core.NoteUnfenced([holder.Id.Owner]));
+        bench.Space.Do(1, core => core.NoteUnfenced([holder.Member]));
         User trier = bench.Ask(1, LockMode.EX);
         bench.Pass(20);
 
@@ -187,7 +187,7 @@ public sealed class UserTryTests
     }
 
     private static void Convert(TryBench bench, User held, LockMode mode) =>
-        bench.Do(held.Id.Owner.Value, users => users.Convert(held, mode, LockFlags.NoQueue, default, default));
+        bench.Do(held.Member.Value, users => users.Convert(held, mode, LockFlags.NoQueue, default, default));
 
     private static List<string> Overtake(TryBench bench, ulong member, bool goesDown, bool converts, int lateMs)
     {

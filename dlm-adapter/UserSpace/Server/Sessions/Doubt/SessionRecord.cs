@@ -43,7 +43,7 @@ internal sealed class SessionRecord(SpaceRecord record, RecordedSession entry)
             Parent = (held.Parent as SessionLock)?.Number ?? 0,
             ValueSequence = grant.Value.IsNone ? 0 : space.Replay.ValueSequenceOf(held),
             Operations = operations,
-            Owner = held.Owner is { Length: <= WaitTerms.MaxOwnerLength } owner ? owner : null,
+            Owner = held.OwnerName is { Length: <= WaitTerms.MaxOwnerLength } owner ? owner : null,
             IsPersistent = held.IsPersistent,
             IsAdoption = held.IsAdoption,
             HasNoticeTimeout = held.HasNoticeTimeout,

@@ -61,9 +61,9 @@ internal sealed class MemberState
     {
         for (int place = 0; place < locks.PackedCount; place++)
         {
-            PackedHold packed = locks.PackedAt(place);
-            HolderEntry entry = new(packed.Name, packed.Name, packed.Master, LocalLockState.Held);
-            Locks.Add(new LockId(Self, packed.Number), entry with { Held = packed.Mode, Token = packed.Token });
+            LockEntry packed = locks.PackedAt(place);
+            HolderEntry entry = new(packed.Resource, packed.Resource, packed.Master, LocalLockState.Held);
+            Locks.Add(new LockId(Self, packed.IdNumber), entry with { Held = packed.Mode, Token = packed.Token });
         }
 
         Dictionary<Route, int> counts = [];
