@@ -81,9 +81,29 @@ internal static class PairedPart
 
         // Its locks go first, which is no part of the count.
         await side.Clients[2].DisposeAsync();
-        double before = side.Lockds.Take(2).Sum(lockd => lockd.CpuMicroseconds);
+        double before = await CpuWhenIdleAsync(side);
         await side.StopLastAsync();
-        return side.CpuMicroseconds - before;
+        return await CpuWhenIdleAsync(side) - before;
+    }
+
+    // Of the first two lockds. One may grant again while the other still works, and a collection may outlast both.
+    private static async Task<double> CpuWhenIdleAsync(LockdRig side)
+    {
+        const int Looks = 100, PauseMs = 100, IdleMicroseconds = 10_000;
+        double used = 0;
+        for (int look = 0; look < Looks; look++)
+        {
+            double before = used;
+            used = side.Lockds.Take(2).Sum(lockd => lockd.CpuMicroseconds);
+            if (look > 0 && used - before < IdleMicroseconds)
+            {
+                break;
+            }
+
+            await Task.Delay(PauseMs);
+        }
+
+        return used;
     }
 
     private static IEnumerable<Figure> Compare(string part, string what, Sides sides, List<double> costs) =>
