@@ -109,7 +109,8 @@ public sealed class EventsTests
         await over.CancelAsync();
         await breaking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         Assert.Contains("reconnecting", terminal.Error, StringComparison.Ordinal);
-        Assert.Contains("Last-Event-ID: 5.1", await AnswerAsync("403 Forbidden", "{}"));
+        const string Refusal = """{"type":"about:blank","title":"Forbidden","status":403,"detail":"It ends the test."}""";
+        Assert.Contains("Last-Event-ID: 5.1", await AnswerAsync("403 Forbidden", Refusal));
         await Eventually.Ends(following, "the command to be refused");
 
         async Task BreakAsync()
