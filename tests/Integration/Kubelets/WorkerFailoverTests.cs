@@ -20,14 +20,7 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
             List<double> delays = [];
             for (int round = 0; round < Rounds; round++)
             {
-                await release.UntilHealthyAsync(Cancellation);
-                Guest leader = await release.LeaderAsync(Cancellation);
-                Guest worker = round == 1 ? leader : guests.Workers.Where(other => other != leader).ElementAt(round % 2);
-                await writer.RunOnAsync(worker, Cancellation);
-                await Task.WhenAll(guests.Workers.Select(each => each.SetClockAsync(Cancellation)));
-                Assert.Equal(leader, await release.LeaderAsync(Cancellation));
-                Log($"{worker.Name} hangs, and {leader.Name} leads");
-
+                Guest worker = await PlaceAsync(release, writer, round);
                 FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
                 worker.Power.Hang();
                 Assert.True(await watch.RunAsync(GuestWait.Deadline, Cancellation), "the failover did not end");
@@ -135,6 +128,32 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
         release.WriteValues(guests.Workers);
         await release.HelmAsync("rollback");
     });
+
+    /// <summary>
+    /// Runs the writer on the leader in round 1, and otherwise on a follower. An emulated leader can stall for long enough to be
+    /// replaced meanwhile; then the choice is made again.
+    /// </summary>
+    private static async Task<Guest> PlaceAsync(ChartRelease release, StatefulWriter writer, int round)
+    {
+        IReadOnlyList<Guest> all = release.Guests.Workers;
+        for (int attempt = 0; attempt < 3; attempt++)
+        {
+            await release.UntilHealthyAsync(Cancellation);
+            Guest leader = await release.LeaderAsync(Cancellation);
+            Guest worker = round == 1 ? leader : all.Where(other => other != leader).ElementAt(round % 2);
+            await writer.RunOnAsync(worker, Cancellation);
+            await Task.WhenAll(all.Select(each => each.SetClockAsync(Cancellation)));
+            if (await release.LeaderAsync(Cancellation) == leader)
+            {
+                Log($"{worker.Name} hangs, and {leader.Name} leads");
+                return worker;
+            }
+
+            Log($"{leader.Name} lost the lead while the writer moved to {worker.Name}");
+        }
+
+        throw Xunit.Sdk.FailException.ForFailure("the leader changed each time that the writer moved");
+    }
 
     private static async Task MoveVolumeAsync(ChartRelease release, CsiDriver driver)
     {
