@@ -13,9 +13,8 @@ internal sealed record Execution(int? ExitCode, string Output, TimeSpan Cpu)
     // With default signal handling: a run in the background inherits an ignored SIGINT, which some tests send.
     private const string Script = "env --default-signal \"$@\" </dev/null >\"$0\" 2>&1; code=$?; times; exit $code";
 
-    // The whole matrix of network cuts takes longer than any other suite.
-    private static readonly TimeSpan s_limit =
-        TimeSpan.FromMinutes(Environment.GetEnvironmentVariable("CLUSTER_NETNS") == "full" ? 90 : 45);
+    // Twice the budget of a part of the full tier, which may be one suite: a slow machine overruns the budget without a hang.
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(90);
 
     public string Ending => ExitCode is null ? $"was killed after {s_limit.TotalMinutes} minutes" : $"exited with {ExitCode}";
 
