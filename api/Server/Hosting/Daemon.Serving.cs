@@ -70,9 +70,6 @@ internal sealed partial class Daemon
         runtime.AnswerDaemons(PeerFindings.Topic, (_, cancellation) => cluster.AnswerFindingsAsync(cancellation));
         runtime.StartSelfTests(following.Token);
         Task workload = Kubernetes.WorkloadService.RunAsync(_configuration, runtime, cluster, log, following.Token);
-
-        // The first socket error makes the runtime index all method names, which would cost every node 30 ms when a voter dies.
-        _ = Environment.StackTrace;
         Task heap = HeapKeeper.RunAsync(following.Token);
         Task shutdown = ShutdownWatch.RunAsync(
             runtime, app.Services.GetRequiredService<ShutdownNotice>(), leaving.Ask, log, following.Token);
