@@ -55,6 +55,7 @@ public sealed class MatrixTests
     [InlineData("five/reboot/blackout/bystander/before/permanent", "41")]
     [InlineData("two/silent-maintenance/lockd-death/worked-leader/start/passing", "1")]
     [InlineData("five/reboot/blackout/leader/before/permanent", "1")]
+    [InlineData("three/votes/cut/worked-leader/end/permanent", "270109")]
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 
