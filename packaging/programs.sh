@@ -79,6 +79,11 @@ fi
 # The programs share libraries, so their C# is compiled in turn. The native compiler uses one core for much of its time, and
 # writes only to its own program's folders, so those runs overlap.
 for name in "${native[@]}"; do run build "$name" "${options[@]}"; done
+# With several compilers for each core, their threads and those of the server collector would spin while they wait for each other.
+if [ ${#native[@]} -gt $((2 * $(nproc))) ]; then
+  options+=(-p:IlcSingleThreaded=true -p:IlcUseServerGc=false)
+  export DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000
+fi
 compilers=() status=0
 for name in "${native[@]}"; do
   ship "$name" "${options[@]}" --no-build &
