@@ -23,16 +23,7 @@ public sealed class ManySpacesTests
 
         foreach (int[] jobs in Enumerable.Range(0, 4800).Chunk(8))
         {
-            Task used = Task.WhenAll(jobs.Select(job => UseAsync($"job-{job}")));
-            try
-            {
-                await Eventually.Ends(used, $"job {jobs[0]}", () => lockd.Tail);
-            }
-            catch (LockdConnectException error)
-            {
-                lockd.AssertRunning();
-                Assert.Fail(error.Message + lockd.Tail);
-            }
+            await Eventually.Ends(Task.WhenAll(jobs.Select(job => UseAsync($"job-{job}"))), $"job {jobs[0]}", () => lockd.Tail);
         }
 
         await cluster.UntilAsync("the first name is forgotten", [node], seen => seen.Groups.All(group => group.Name != "first"));

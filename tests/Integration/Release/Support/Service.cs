@@ -8,6 +8,9 @@ namespace Cluster.Integration.Tests.Release;
 /// <summary>A long-running process. Nothing restarts it, so a crash can't go unnoticed; disposing kills it.</summary>
 internal sealed class Service : IAsyncDisposable
 {
+    /// <summary>The exit codes after SIGILL, SIGBUS and SIGSEGV, which no test sends.</summary>
+    private static readonly int[] s_crashCodes = [128 + 4, 128 + 7, 128 + 11];
+
     private readonly ConcurrentQueue<string> _lines = new();
     private readonly Process _process;
 
@@ -94,8 +97,13 @@ internal sealed class Service : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await KillAsync();
-        _process.Dispose();
+        using (_process)
+        {
+            await KillAsync();
+
+            // What a test sees of a crash, such as a closed connection, does not name the cause.
+            Assert.False(s_crashCodes.Contains(_process.ExitCode), $"A program crashed with {_process.ExitCode}:{Tail}");
+        }
     }
 
     private void Keep(object sender, DataReceivedEventArgs line)
