@@ -48,6 +48,10 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
         ClusterDocument? newest = statuses.OfType<ClusterDocument>()
             .MaxBy(status => (status is { Quorum.Lease.Held: true }, status.Epoch));
 
+        // A command that lowers the votes answers before the voters have changed.
+        bool isSecondVoteBinding = newest is { Quorum: var quorum }
+            && (quorum.Outgoing.Count > 0 || quorum.Votes > quorum.Voters.Count);
+
         // A removed machine counts only if it was powered off.
         IEnumerable<Machine> counted = room.Machines.Where(each => each.IsMember || journal.Has(each.Name, "fenced"));
         return new Observation([.. counted.Select(Observe)])
@@ -92,7 +96,7 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
                 HadService = machine == worked,
                 LacksCondition = work == Work.UnmetCondition,
                 HasNoVote = !machine.IsMember || !HasWorked(machine) || (isThird && lacksVote),
-                Votes = work == Work.Votes && !isWorkDone && listed is not null ? listed.Votes : 1,
+                Votes = work == Work.Votes && (isSecondVoteBinding || (!isWorkDone && listed is { Votes: 2 })) ? 2 : 1,
                 HasBootedSinceFault = journal.FirstFault is { } struck
                     && (journal.Has(name, "boot", struck) || (cell.Work == Work.ColdStart && lacksVote)),
 

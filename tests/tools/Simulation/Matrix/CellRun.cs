@@ -216,9 +216,9 @@ internal sealed class CellRun
                 && (node.Incarnation.Value == 0 || (work.EndsBeforePromotion && !_terminal.Votes(machine))),
             HasUnprovenDevice = isWorked && _cell.Work == Work.Devices && node.DeviceTrust.All(each => each.IsOfFile),
             WasRedefinedDuringFence = isWorked && work.HasOvertakenFence,
-            Votes = isWorked && work.WantsMoreVotes
-                ? Math.Max((int)node.Votes, Math.Max(state.VotesOf(node.Id), state.Configuration.OutgoingVotesOf(node.Id)))
-                : 1,
+            Votes = Math.Max(
+                isWorked && work.WantsMoreVotes ? Math.Max((int)node.Votes, state.VotesOf(node.Id)) : 1,
+                isWorked && _cell.Work == Work.Votes ? state.Configuration.OutgoingVotesOf(node.Id) : 1),
             HasBootedSinceFault = machine.Units?.BootedAt > fault.StruckAt || work.IsStillBooting(machine),
             IsFenceRequested = isWorked && _cell.Work == Work.Drill,
             WentDownUnsupervised = isWorked && machine.WentDownUnsupervised,

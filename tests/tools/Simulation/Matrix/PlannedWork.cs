@@ -301,8 +301,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     private bool SetVotes(uint votes)
     {
         WantsMoreVotes = true;
-        bool isDone = Configure(new() { Votes = votes })
-            && terminal.Until(() => terminal.Votes(worked) && terminal.State.VotesOf(worked.Id) == votes);
+        bool isDone = Configure(new() { Votes = votes }) && terminal.Until(() => terminal.State.VotesOf(worked.Id) == votes);
         WantsMoreVotes = votes > 1 || !isDone;
         return isDone;
     }
