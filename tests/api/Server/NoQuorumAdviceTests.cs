@@ -1,5 +1,6 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Consensus;
 
 namespace Cluster.Api.Server.Tests;
 
@@ -21,5 +22,22 @@ public sealed class NoQuorumAdviceTests
 
         string remedy = view.Attention.Single(item => item.Cause == AttentionCauses.NoQuorum).Remedy;
         Assert.StartsWith(advice, remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task During_a_change_of_votes_the_former_votes_are_needed_too()
+    {
+        NodeId[] all = [new(1), new(2), new(3)];
+        FakeCluster cluster = new() { Quorate = false, Leader = null, LeaseHeld = false };
+        cluster.Logged = new ClusterConfiguration(all, all, outgoingVotes: new Dictionary<NodeId, int> { [all[2]] = 2 });
+        cluster.Peers[2] = FakeCluster.Link(2, TimeSpan.Zero);
+
+        ClusterDocument view = await cluster.ReadAsync(TestContext.Current.CancellationToken);
+
+        Assert.StartsWith(
+            "start clusterd on n3, and check that nodes with at least 2 of the 3 votes run clusterd and reach each other, "
+            + "and also with at least 3 of the 4 votes before the unfinished change. If that is impossible",
+            view.Attention.Single(item => item.Cause == AttentionCauses.NoQuorum).Remedy,
+            StringComparison.Ordinal);
     }
 }

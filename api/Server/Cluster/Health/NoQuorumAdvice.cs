@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Consensus;
 using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Cluster;
@@ -9,24 +10,25 @@ internal static class NoQuorumAdvice
     public static AttentionDocument Of(ClusterDocument view, LocalFacts facts)
     {
         (string self, QuorumDocument quorum) = (view.AnsweredBy, view.Quorum);
-        QuorumFacts known = facts.Quorum ?? new QuorumFacts(facts.Votes, "DATA-FOLDER");
+        QuorumFacts known = facts.Quorum ?? QuorumFacts.Of(facts.Votes);
+        ClusterConfiguration voters = known.Voters;
+        NodeId[] voting = [.. voters.Members.Where(voters.IsVoter)];
         PeerLinkStatus[] silent =
         [
-            .. known.Votes.Keys.Order().Select(id => facts.Peers.GetValueOrDefault(id)).OfType<PeerLinkStatus>()
+            .. voting.Select(id => facts.Peers.GetValueOrDefault(id.Value)).OfType<PeerLinkStatus>()
                 .Where(link => link.Name != self && !(link.SilentFor <= PresentView.MaxSilence(quorum, facts))),
         ];
         string names = Advice.Few([.. silent.Select(link => link.Name)]);
-        int votes = known.Votes.Values.Sum();
-        int majority = (votes / 2) + 1;
-        bool hearsMajority = votes - silent.Sum(link => known.Votes[link.Node.Value]) >= majority;
+        bool hearsMajority = voters.IsDecidedBy(id => !Array.Exists(silent, link => link.Node == id));
         string why = quorum.Leader is null ? "it sees no leader"
             : quorum.Leader == self ? "it leads, but no majority answers"
             : $"it has no lease from the leader {quorum.Leader}";
         string detail = $"{why}{(silent.Length > 0 ? $", and does not hear {names}" : "")}; "
             + $"it grants nothing and accepts no changes{(known.Wait.Length > 0 ? $". It waits for {known.Wait}" : "")}";
-        string check = known.Votes.Count == 1
+        string check = voting.Length == 1
             ? "check that the only voter runs clusterd and can be reached"
-            : $"check that nodes with at least {majority} of the {votes} votes run clusterd and reach each other";
+            : $"check that nodes with {Majority(voters.Votes.Sum())} run clusterd and reach each other"
+                + (voters.IsJoint ? $", and also with {Majority(voters.OutgoingVotes.Sum())} before the unfinished change" : "");
         string remedy = (known.ConfirmablePeer, quorum.Leader) switch
         {
             ({ } peer, _) when !hearsMajority =>
@@ -43,7 +45,7 @@ internal static class NoQuorumAdvice
             _ when silent.Length > 0 =>
                 $"start clusterd on {names}: after a shutdown, the nodes that stopped last may hold all votes. Then {check}. "
                     + $"Only if the other voters are lost or have lost their data folders: stop them, {Recover(self, known)}",
-            _ when known.Votes.Count > 1 =>
+            _ when voting.Length > 1 =>
                 $"{check}. Only if the other voters have lost their data folders: stop them, {Recover(self, known)}",
             _ => check,
         };
@@ -55,6 +57,8 @@ internal static class NoQuorumAdvice
         .Where(item => item.Cause is AttentionCauses.NoQuorum or AttentionCauses.WaitForAll or AttentionCauses.Bootstrap)
         .Select(item => $"{char.ToUpperInvariant(item.Remedy[0])}{item.Remedy[1..]}.")
         .FirstOrDefault();
+
+    private static string Majority(int votes) => $"at least {ClusterConfiguration.MajorityOf(votes)} of the {votes} votes";
 
     private static string Recover(string self, QuorumFacts known) =>
         $"stop clusterd and the lock managers on {self}, and run: clusterctl recover {Quoted(known.DataFolder)}; then start "

@@ -49,6 +49,9 @@ internal sealed partial class FakeCluster
     public async Task<OwnStatus> ReadOwnStatusAsync(CancellationToken cancellation) =>
         new(Self, (await ReadAsync(cancellation)).Nodes.FirstOrDefault(node => node.Name == Self)?.State, Leader, LeaseHeld);
 
+    /// <summary>The voters in the newest log entry, if they differ from the applied ones.</summary>
+    public Consensus.ClusterConfiguration? Logged { get; set; }
+
     public Task<(string Node, MachineReadings Readings, MembershipTiming Timing)> ReadMachineAsync(
         CancellationToken cancellation) =>
         Task.FromResult((Self, Readings, Timing with { Tolerance = TimeSpan.FromMilliseconds(ToleranceMs) }));
@@ -63,6 +66,7 @@ internal sealed partial class FakeCluster
             node => Peers.GetValueOrDefault(node.Id)
                 ?? Link(node.Id, Quorate && node is { State: NodeState.Up, Suspect: null } ? TimeSpan.Zero : null)),
         Votes = new Dictionary<uint, int> { [1] = 1, [2] = 1, [3] = 1 },
+        Quorum = Logged is null ? null : new QuorumFacts(Logged, "data"),
         Condition = Condition,
         Watchdog = Watchdog,
     };
