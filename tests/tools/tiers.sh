@@ -168,6 +168,7 @@ run_tests() {
       fi ;;
   esac
   [ -z "$limit" ] || runner_options+=(--limit "$limit")
+  [ -z "${CLUSTER_BACKGROUND:-}" ] || runner_options+=(--pause "$CLUSTER_BACKGROUND")
 
   # Most processes live for less than a minute. Profile-guided compilation, and optimizing a method before its 1024th call,
   # cost them more than they gain.
