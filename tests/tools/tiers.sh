@@ -11,7 +11,7 @@ list_parts() {
 
 refuse_test() {
   echo "cluster: test $1. Use: ./cluster test [quick|ci|default|shipped|full [--part NAME]] [FILTER]," \
-    "./cluster test ci|shipped --prepare, or ./cluster test changed [--all] [COMMIT]" >&2
+    "./cluster test ci --prepare, or ./cluster test changed [--all] [COMMIT]" >&2
   exit 2
 }
 
@@ -80,17 +80,6 @@ use_packages() {
   export CLUSTER_PACKAGES=$packages CLUSTER_PROGRAMS=$packages/unpacked/usr/lib/clusterd
 }
 
-# prepare ci|shipped: the first installs for both, so that the second touches nothing that running tests use.
-prepare() {
-  if [ "$1" = ci ]; then
-    install_and_build shipped Cluster.sln
-    wait
-  else
-    install_for shipped
-    use_packages
-  fi
-}
-
 build_arm64_packages() {
   echo "cluster: building the arm64 packages in artifacts/packages/arm64" >&2
   packaging/build.sh --arch arm64 --only debian,rpm,kubernetes --out "$packages/arm64" >/dev/null
@@ -119,7 +108,7 @@ choose_changes() {
   runner_options+=(--changed "$list")
 }
 
-# run_tests [TIER [--part NAME] [FILTER]] | ci|shipped --prepare | changed [--all] [COMMIT]
+# run_tests [TIER [--part NAME] [FILTER]] | ci --prepare | changed [--all] [COMMIT]
 run_tests() {
   local tier=${1:-quick} part='' passed='' prepares='' limit=15 solution=Cluster.sln project programs=()
   local projects=(tests/*/*.Tests.csproj tests/*/*/*.Tests.csproj)
@@ -136,7 +125,7 @@ run_tests() {
   elif [ "$tier ${1:-}" = "changed --all" ]; then
     limit=''
     shift
-  elif [[ "$tier $*" =~ ^(ci|shipped)\ --prepare$ ]]; then
+  elif [ "$tier $*" = "ci --prepare" ]; then
     prepares=true
     shift
   fi
@@ -168,7 +157,6 @@ run_tests() {
       fi ;;
   esac
   [ -z "$limit" ] || runner_options+=(--limit "$limit")
-  [ -z "${CLUSTER_BACKGROUND:-}" ] || runner_options+=(--pause "$CLUSTER_BACKGROUND")
 
   # Most processes live for less than a minute. Profile-guided compilation, and optimizing a method before its 1024th call,
   # cost them more than they gain.
@@ -181,11 +169,11 @@ run_tests() {
   local tests=$tier
   [[ $tier != changed && $tier != ci ]] || tests=default
   [[ $tier != ci && $tier != default || $# -gt 0 ]] || begin_release_build
+  phase "install and build" install_and_build "$tests" "$solution"
   if [ -n "$prepares" ]; then
-    phase preparation prepare "$tier"
+    wait
     return
   fi
-  phase "install and build" install_and_build "$tests" "$solution"
   [ "$tier" != full ] || phase images images_for "$part"
   [[ $tier != shipped && $tier != full ]] || phase packages use_packages
   [[ $tier != full || ${part:-${1:-arm64}} != *[Aa]rm64* ]] || phase arm64-packages use_arm64_packages

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
@@ -93,27 +92,6 @@ public sealed class RunnerTests
     [Fact]
     public async Task A_CPU_bound_test_runs_at_low_priority() =>
         Assert.Equal((0, "1 passed, 0 failed", 1), (await RunAsync("default", nameof(Specimens.Expects_low_priority))).Summary);
-
-    [Theory]
-    [InlineData(nameof(Specimens.Runs_alone), "resumed")]
-    [InlineData(nameof(Specimens.Is_a_sample), "")]
-    public async Task Work_in_the_background_is_paused_only_for_a_test_that_runs_alone(string specimen, string printed)
-    {
-        using Process work = Process.Start(new ProcessStartInfo(
-            "setsid", ["bash", "-c", "trap 'echo -n resumed' CONT; echo ready; cat >/dev/null"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        })!;
-        CancellationToken stop = TestContext.Current.CancellationToken;
-        await work.StandardOutput.ReadLineAsync(stop);
-
-        Run run = await RunAsync($"--pause {work.Id} default", specimen);
-        work.StandardInput.Close();
-
-        Assert.Equal((0, "1 passed, 0 failed", 1), run.Summary);
-        Assert.Equal(printed, await work.StandardOutput.ReadToEndAsync(stop).WaitAsync(Eventually.Deadline, stop));
-    }
 
     [Fact]
     public async Task A_check_counts_as_a_test_and_a_slow_run_is_reported()

@@ -78,10 +78,6 @@ public sealed class Specimens
         Assert.Matches(@"^([4-9]|1\d)$", File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ')[16])); // The nice value.
 
     [Fact(Explicit = true)]
-    [Exclusive]
-    public void Runs_alone() => InFirstRun(() => { });
-
-    [Fact(Explicit = true)]
     public void Meets_a_bug_and_fails() => InFirstRun(() => Assert.Fail("two holders"));
 
     [Fact(Explicit = true)]

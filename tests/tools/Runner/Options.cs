@@ -13,7 +13,6 @@ internal sealed record Options
           --passed FOLDER       record there each part that passes whole; without --part, skip the recorded ones
           --changed FILE        run the suites of the paths in FILE, and others that they can affect while --limit allows
           --check PROGRAM       also run this program, as one test
-          --pause GROUP         stop this process group while a test runs alone
           --phase NAME=SECONDS  a phase before the tests, for the summary
           --limit MINUTES       report it if all phases together take longer
           --results FILE        write each test's seconds, outcome and name, and its output to the .log file of that name
@@ -37,8 +36,6 @@ internal sealed record Options
 
     public string[] Checks { get; init; } = [];
 
-    public int? PausedGroup { get; init; }
-
     public (string Name, TimeSpan Took)[] Phases { get; init; } = [];
 
     public TimeSpan? Limit { get; init; }
@@ -56,8 +53,6 @@ internal sealed record Options
         ["--changed", string file, .. string[] rest] => (this with { ChangesFile = file }).With(rest),
         ["--check", string check, .. string[] rest] => (this with { Checks = [.. Checks, check] }).With(rest),
         ["--results", string file, .. string[] rest] => (this with { ResultsFile = file }).With(rest),
-        ["--pause", string text, .. string[] rest] when Number(text) is int group and > 1 =>
-            (this with { PausedGroup = group }).With(rest),
         ["--limit", string text, .. string[] rest] when Number(text) is int minutes =>
             (this with { Limit = TimeSpan.FromMinutes(minutes) }).With(rest),
         ["--phase", string text, .. string[] rest]

@@ -113,7 +113,6 @@ async Task RunUntilStoppedAsync(Job job)
 {
     try
     {
-        using Pause? pause = job.Demand == Demand.Exclusive && options.PausedGroup is { } group ? new Pause(group) : null;
         long started = Stopwatch.GetTimestamp();
         (List<TestResult> results, TimeSpan cpu) = await job.RunAsync(stop.Token);
         report.Add(job, results, Stopwatch.GetElapsedTime(started), cpu);
