@@ -3,6 +3,7 @@
 import os
 import shlex
 import signal
+import socket
 import subprocess
 import sys
 import textwrap
@@ -65,6 +66,10 @@ class Lockd:
 
     def start(self, *options):
         self.process = subprocess.Popen([*self.command, *options])
+
+    def listens(self):
+        with socket.socket(socket.AF_UNIX) as probe:
+            return probe.connect_ex(self.socket) == 0
 
     def stop(self, how=signal.SIGKILL):
         self.process.send_signal(how)

@@ -96,6 +96,7 @@ class LockTests(unittest.TestCase):
             held.release()
             time.sleep(2)  # The reports of the release pause longest by then.
             self.here.start()
+            until(self.here.listens, "lockd to listen")  # A try does not wait for a slow start.
 
             self.here.locks.acquire("job", timeout=0).release()
 
