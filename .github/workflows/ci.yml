@@ -50,5 +50,4 @@ jobs:
           init-shell: none
       - run: ./cluster test ci --prepare
       - run: ./cluster test
-      - run: ./cluster test ci
-      - run: ./cluster test shipped
+      - run: ./cluster test ci --shipped

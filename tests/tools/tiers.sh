@@ -11,7 +11,7 @@ list_parts() {
 
 refuse_test() {
   echo "cluster: test $1. Use: ./cluster test [quick|ci|default|shipped|full [--part NAME]] [FILTER]," \
-    "./cluster test ci --prepare, or ./cluster test changed [--all] [COMMIT]" >&2
+    "./cluster test ci --prepare|--shipped, or ./cluster test changed [--all] [COMMIT]" >&2
   exit 2
 }
 
@@ -108,9 +108,9 @@ choose_changes() {
   runner_options+=(--changed "$list")
 }
 
-# run_tests [TIER [--part NAME] [FILTER]] | ci --prepare | changed [--all] [COMMIT]
+# run_tests [TIER [--part NAME] [FILTER]] | ci --prepare|--shipped | changed [--all] [COMMIT]
 run_tests() {
-  local tier=${1:-quick} part='' passed='' prepares='' limit=15 solution=Cluster.sln project programs=()
+  local tier=${1:-quick} part='' passed='' prepares='' with_shipped='' limit=15 solution=Cluster.sln project programs=()
   local projects=(tests/*/*.Tests.csproj tests/*/*/*.Tests.csproj)
   [[ $tier =~ ^(changed|quick|ci|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
   [ $# -eq 0 ] || shift
@@ -126,7 +126,10 @@ run_tests() {
     limit=''
     shift
   elif [ "$tier $*" = "ci --prepare" ]; then
-    prepares=true
+    prepares=true with_shipped=true
+    shift
+  elif [ "$tier $*" = "ci --shipped" ]; then
+    with_shipped=true
     shift
   fi
   [[ $# -le 1 && ${1:-} != -* ]] || refuse_test "$tier can't use '$*'"
@@ -147,6 +150,7 @@ run_tests() {
       analyzers=true
       limit=25
       [ "$tier" = default ] || limit=20 runner_options+=(--without-quick)
+      [ -z "$with_shipped" ] || limit=35 runner_options+=(--with-shipped)
       [ $# -gt 0 ] || runner_options+=(--check .ci/lint) ;;
     full)
       limit=${part:+45}
@@ -169,13 +173,15 @@ run_tests() {
   local tests=$tier
   [[ $tier != changed && $tier != ci ]] || tests=default
   [[ $tier != ci && $tier != default || $# -gt 0 ]] || begin_release_build
-  phase "install and build" install_and_build "$tests" "$solution"
+  local needs=$tests
+  [ -z "$with_shipped" ] || needs=shipped
+  phase "install and build" install_and_build "$needs" "$solution"
   if [ -n "$prepares" ]; then
     wait
     return
   fi
   [ "$tier" != full ] || phase images images_for "$part"
-  [[ $tier != shipped && $tier != full ]] || phase packages use_packages
+  [[ $needs != shipped && $needs != full ]] || phase packages use_packages
   [[ $tier != full || ${part:-${1:-arm64}} != *[Aa]rm64* ]] || phase arm64-packages use_arm64_packages
   for project in "${projects[@]}"; do
     programs+=("$(dirname "$project")/bin/$configuration/net11.0/$(basename "$project" .csproj)")

@@ -37,6 +37,8 @@ public sealed class RunnerTests
     [InlineData("default", nameof(Specimens.Belongs_to_the_shipped_tier), false)]
     [InlineData("default", nameof(Specimens.Is_a_sample), true)]
     [InlineData("--without-quick default", nameof(Specimens.Is_a_sample), true)]
+    [InlineData("--with-shipped default", nameof(Specimens.Belongs_to_the_shipped_tier), true)]
+    [InlineData("--with-shipped default", nameof(Specimens.Is_a_sample), true)]
     [InlineData("shipped", nameof(Specimens.Is_a_sample), true)]
     [InlineData("shipped", nameof(Specimens.Skips), false)]
     [InlineData("full", nameof(Specimens.Belongs_to_the_full_tier), true)]

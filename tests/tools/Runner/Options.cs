@@ -10,6 +10,7 @@ internal sealed record Options
           FILTER                a part of Namespace.Class.Method; empty for every test
           --part NAME           run only this part of the full tier
           --without-quick       leave out the tests of the quick tier
+          --with-shipped        add the tests of the shipped tier
           --passed FOLDER       record there each part that passes whole; without --part, skip the recorded ones
           --changed FILE        run the suites of the paths in FILE, and others that they can affect while --limit allows
           --check PROGRAM       also run this program, as one test
@@ -30,6 +31,8 @@ internal sealed record Options
 
     public bool WithoutQuick { get; init; }
 
+    public bool WithShipped { get; init; }
+
     public string? PassedFolder { get; init; }
 
     public string? ChangesFile { get; init; }
@@ -49,6 +52,7 @@ internal sealed record Options
     {
         ["--part", string part, .. string[] rest] when Tables.Parts.Contains(part) => (this with { Part = part }).With(rest),
         ["--without-quick", .. string[] rest] => (this with { WithoutQuick = true }).With(rest),
+        ["--with-shipped", .. string[] rest] => (this with { WithShipped = true }).With(rest),
         ["--passed", string folder, .. string[] rest] => (this with { PassedFolder = folder }).With(rest),
         ["--changed", string file, .. string[] rest] => (this with { ChangesFile = file }).With(rest),
         ["--check", string check, .. string[] rest] => (this with { Checks = [.. Checks, check] }).With(rest),

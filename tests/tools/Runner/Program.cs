@@ -22,7 +22,8 @@ try
     // The parts of the full tier run one after the other, so that benchmarks and guests have the machine to themselves.
     queues =
     [
-        .. all.Where(test => test.RunsIn(options.Tier) && !(options.WithoutQuick && test.RunsIn(Tier.Quick)))
+        .. all.Where(test => test.RunsIn(options.Tier) || (options.WithShipped && test.RunsIn(Tier.Shipped)))
+            .Where(test => !(options.WithoutQuick && test.RunsIn(Tier.Quick)))
             .Where(test => test.FullName.Contains(options.Filter, StringComparison.OrdinalIgnoreCase))
             .GroupBy(test => options.Tier == Tier.Full ? Tables.PartOf(test.Class) : "tests")
             .Where(part => options.Part is null || part.Key == options.Part)
