@@ -86,7 +86,11 @@ if [ ${#native[@]} -gt $((2 * $(nproc))) ]; then
 fi
 compilers=() status=0
 for name in "${native[@]}"; do
-  ship "$name" "${options[@]}" --no-build &
+  # clusterd takes as long as all others together, so it would end alone if they did not give way.
+  (
+    [ "$name" = clusterd ] || renice -n "$(($(nice) + 10))" -p $BASHPID >/dev/null || true
+    ship "$name" "${options[@]}" --no-build
+  ) &
   compilers+=($!)
 done
 for compiler in "${compilers[@]}"; do wait "$compiler" || status=$?; done
