@@ -29,7 +29,9 @@ public sealed class RealClusterTests(Browser browser)
             await page.SeesAsync("Fenced and switched on again");
 
             // The daemon that serves the page hangs itself: the page says so, and names others.
+            // It hangs with n3, so that n2 can't fence it: once it has booted again, the page takes its links away.
             cluster.Nodes[0].Power.Hang();
+            cluster.Nodes[2].Power.Hang();
             await page.SeesAsync("n1 does not answer.");
             await page.Tab.Locator("#link").GetByRole(AriaRole.Link, new LocatorGetByRoleOptions { Name = "n2" }).ClickAsync();
             await page.SeesAsync("Live from n2");
