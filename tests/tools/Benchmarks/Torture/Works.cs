@@ -172,7 +172,11 @@ internal sealed partial class Works(Room room, Terminal terminal, Machine worked
     private async Task<bool> ChangeVotesAsync() =>
         await terminal.TypeAsync($"clusterctl nodes set {worked.Name} --votes 2")
         && Middle()
-        && await TypeAsync($"nodes set {worked.Name} --votes 1", () => terminal.ExpectNode(worked, node => node.Votes == 1));
+        && await TypeAsync($"nodes set {worked.Name} --votes 1", () =>
+        {
+            terminal.ExpectNode(worked, node => node.Votes == 1);
+            terminal.ExpectStatus(status => status.Quorum is { Outgoing.Count: 0 } quorum && quorum.Votes == quorum.Voters.Count);
+        });
 
     private Task<bool> ChangeSettingAsync() =>
         TypeAsync("settings set timing.tolerance=7s", () => terminal.ExpectStatus(status => status.ToleranceMs == 7000));
