@@ -58,11 +58,11 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
         bool awaitsFinal = now < _departedAt + s_finalSummary;
         MonotonicTime since = newest == _newest && !awaitsFinal ? _since ?? now : now;
         (_since, _newest) = (since, newest);
-        return !awaitsFinal
-            && local.All(each => each.Summary.Length > 0
-                || (each.Health is null && now > since + s_publishing)
-                || members.HasReported(each.Member.Id, since + s_publishing));
+        return !awaitsFinal && local.All(each => each.Summary.Length > 0 || PublishesNone(each, since + s_publishing, now));
     }
+
+    private bool PublishesNone(GroupMemberRecord member, MonotonicTime due, MonotonicTime now) =>
+        !member.PublishesSummaries && ((member.Health is null && now > due) || members.HasReported(member.Member.Id, due));
 
     /// <summary>A drained node gives its vote up. Any other must have answered heartbeats of its worker.</summary>
     private bool OwesVote(NodeRecord own, MonotonicTime leaderSpokeAt) =>

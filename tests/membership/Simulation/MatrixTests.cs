@@ -56,6 +56,7 @@ public sealed class MatrixTests
     [InlineData("two/silent-maintenance/lockd-death/worked-leader/start/passing", "1")]
     [InlineData("five/reboot/blackout/leader/before/permanent", "1")]
     [InlineData("three/votes/cut/worked-leader/end/permanent", "270109")]
+    [InlineData("three/silent-maintenance/one-way-cut/leader/start/passing", "270111")]
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 

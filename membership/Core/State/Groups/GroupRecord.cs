@@ -119,6 +119,9 @@ public sealed class GroupMemberRecord
 
     internal ulong SummarySerial { get; set; }
 
+    /// <summary>It has sent a summary, perhaps only the empty first one, and will send more.</summary>
+    internal bool PublishesSummaries => SummarySerial is > 0 and < ulong.MaxValue;
+
     /// <summary>Drawn by the joining process.</summary>
     public ulong Nonce { get; }
 
