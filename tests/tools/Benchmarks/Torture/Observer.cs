@@ -14,6 +14,10 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
     // Within two turns, a mover releases what it held and another asks for it. A wait is recorded after 12 s.
     private static readonly TimeSpan s_slowLinkWatch = TimeSpan.FromSeconds(30);
 
+    /// <summary>A command that lowers the votes answers before the voters have changed.</summary>
+    public static bool IsSecondVoteBinding(ClusterDocument status) =>
+        status.Quorum.Outgoing.Count > 0 || status.Quorum.Votes > status.Quorum.Voters.Count;
+
     /// <summary>Observes until the cluster has passed several times in a row, or can no longer pass.</summary>
     public async Task<Judgement> JudgeAsync(TimeSpan watch)
     {
@@ -47,10 +51,7 @@ internal sealed class Observer(Room room, Terminal terminal, Machine worked, boo
         Journal journal = room.Read();
         ClusterDocument? newest = statuses.OfType<ClusterDocument>()
             .MaxBy(status => (status is { Quorum.Lease.Held: true }, status.Epoch));
-
-        // A command that lowers the votes answers before the voters have changed.
-        bool isSecondVoteBinding = newest is { Quorum: var quorum }
-            && (quorum.Outgoing.Count > 0 || quorum.Votes > quorum.Voters.Count);
+        bool isSecondVoteBinding = newest is not null && IsSecondVoteBinding(newest);
 
         // A removed machine counts only if it was powered off.
         IEnumerable<Machine> counted = room.Machines.Where(each => each.IsMember || journal.Has(each.Name, "fenced"));

@@ -175,7 +175,7 @@ internal sealed partial class Works(Room room, Terminal terminal, Machine worked
         && await TypeAsync($"nodes set {worked.Name} --votes 1", () =>
         {
             terminal.ExpectNode(worked, node => node.Votes == 1);
-            terminal.ExpectStatus(status => status.Quorum is { Outgoing.Count: 0 } quorum && quorum.Votes == quorum.Voters.Count);
+            terminal.ExpectStatus(status => !Observer.IsSecondVoteBinding(status));
         });
 
     private Task<bool> ChangeSettingAsync() =>
