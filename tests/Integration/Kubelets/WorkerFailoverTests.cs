@@ -12,6 +12,9 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
 {
     private const int Rounds = 5;
 
+    // A watch spans two waits: for the pod on another worker, and for the fenced worker's boot and the start of its pods.
+    private static readonly TimeSpan s_failoverAndReturn = 2 * GuestWait.Deadline;
+
     [Fact]
     public Task A_hung_workers_pod_is_scheduled_elsewhere_within_two_seconds_of_the_evidence() => workers.RunAsync(
         async (release, guests) =>
@@ -23,7 +26,7 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
                 Guest worker = await PlaceAsync(release, writer, round);
                 FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
                 worker.Power.Hang();
-                Assert.True(await watch.RunAsync(GuestWait.Deadline, Cancellation), "the failover did not end");
+                Assert.True(await watch.RunAsync(s_failoverAndReturn, Cancellation), "the failover did not end");
 
                 Assert.Empty(watch.Faults);
                 JsonNode operation =
@@ -63,7 +66,7 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
 
             guests.Machines.Network.Isolate(worker);
             int atCut = Written();
-            Task<bool> ending = watch.RunAsync(GuestWait.Deadline, Cancellation);
+            Task<bool> ending = watch.RunAsync(s_failoverAndReturn, Cancellation);
             await GuestWait.UntilAsync(() => watch.WasSwitched("on"), () => $"the reboot of {worker.Name}", Cancellation);
             guests.Machines.Network.Heal();
             Assert.True(await ending, "the failover did not end");
@@ -99,7 +102,7 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
             guests.Machines.Network.Heal();
             guests.Machines.Network.BmcsReachable = true;
             worker.Power.On();
-            Assert.True(await watch.RunAsync(GuestWait.Deadline, Cancellation), "the failover did not end");
+            Assert.True(await watch.RunAsync(s_failoverAndReturn, Cancellation), "the failover did not end");
             Assert.Empty(watch.Faults);
         },
         powerCycles: 1);
@@ -131,25 +134,27 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
 
     /// <summary>
     /// Runs the writer on the leader in round 1, and otherwise on a follower. An emulated leader can stall for long enough to be
-    /// replaced meanwhile; then the choice is made again.
+    /// replaced meanwhile. If the worker then has the wrong role, the choice is made again.
     /// </summary>
     private static async Task<Guest> PlaceAsync(ChartRelease release, StatefulWriter writer, int round)
     {
         IReadOnlyList<Guest> all = release.Guests.Workers;
-        for (int attempt = 0; attempt < 3; attempt++)
+        bool hangsLeader = round == 1;
+        for (int attempt = 0; attempt < 5; attempt++)
         {
             await release.UntilHealthyAsync(Cancellation);
             Guest leader = await release.LeaderAsync(Cancellation);
-            Guest worker = round == 1 ? leader : all.Where(other => other != leader).ElementAt(round % 2);
+            Guest worker = hangsLeader ? leader : all.Where(other => other != leader).ElementAt(round % 2);
             await writer.RunOnAsync(worker, Cancellation);
             await Task.WhenAll(all.Select(each => each.SetClockAsync(Cancellation)));
-            if (await release.LeaderAsync(Cancellation) == leader)
+            leader = await release.LeaderAsync(Cancellation);
+            if (hangsLeader == (worker == leader))
             {
                 Log($"{worker.Name} hangs, and {leader.Name} leads");
                 return worker;
             }
 
-            Log($"{leader.Name} lost the lead while the writer moved to {worker.Name}");
+            Log($"{leader.Name} took the lead while the writer moved to {worker.Name}");
         }
 
         throw Xunit.Sdk.FailException.ForFailure("the leader changed each time that the writer moved");
@@ -164,7 +169,7 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
         FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
 
         worker.Power.Hang();
-        Assert.True(await watch.RunAsync(GuestWait.Deadline, Cancellation), "the failover did not end");
+        Assert.True(await watch.RunAsync(s_failoverAndReturn, Cancellation), "the failover did not end");
 
         Assert.Empty(watch.Faults);
         Assert.Equal(
