@@ -12,6 +12,9 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
     // A member that still runs after this time, and has sent no summary, publishes none.
     private static readonly TimeSpan s_publishing = TimeSpan.FromSeconds(1);
 
+    // An announced summary may wait for an election. It never comes if a user appears that would not survive a hand-over.
+    private static readonly TimeSpan s_announced = TimeSpan.FromSeconds(10);
+
     // The summary of a member that has ended is committed after 3 s, if it has left one.
     private static readonly TimeSpan s_finalSummary = TimeSpan.FromSeconds(4);
 
@@ -58,11 +61,14 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
         bool awaitsFinal = now < _departedAt + s_finalSummary;
         MonotonicTime since = newest == _newest && !awaitsFinal ? _since ?? now : now;
         (_since, _newest) = (since, newest);
-        return !awaitsFinal && local.All(each => each.Summary.Length > 0 || PublishesNone(each, since + s_publishing, now));
+        return !awaitsFinal && local.All(each => each.Summary.Length > 0 || PublishesNone(each, since, now));
     }
 
-    private bool PublishesNone(GroupMemberRecord member, MonotonicTime due, MonotonicTime now) =>
-        !member.PublishesSummaries && ((member.Health is null && now > due) || members.HasReported(member.Member.Id, due));
+    private bool PublishesNone(GroupMemberRecord member, MonotonicTime since, MonotonicTime now)
+    {
+        MonotonicTime due = since + (member.HasAnnouncedSummary ? s_announced : s_publishing);
+        return (member.Health is null && now > due) || members.HasReported(member.Member.Id, due);
+    }
 
     /// <summary>A drained node gives its vote up. Any other must have answered heartbeats of its worker.</summary>
     private bool OwesVote(NodeRecord own, MonotonicTime leaderSpokeAt) =>

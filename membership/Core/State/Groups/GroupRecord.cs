@@ -119,8 +119,8 @@ public sealed class GroupMemberRecord
 
     internal ulong SummarySerial { get; set; }
 
-    /// <summary>It has sent a summary, perhaps only the empty first one, and will send more.</summary>
-    internal bool PublishesSummaries => SummarySerial is > 0 and < ulong.MaxValue;
+    /// <summary>It has sent only its first summary, which is empty and announces the next.</summary>
+    internal bool HasAnnouncedSummary => SummarySerial == 1;
 
     /// <summary>Drawn by the joining process.</summary>
     public ulong Nonce { get; }
