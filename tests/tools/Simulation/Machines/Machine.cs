@@ -94,7 +94,7 @@ internal sealed partial class Machine : Host
         {
             WasSwitchedOffDuringWork |= IsOn && _world.Machines.Any(each =>
                 each.Daemon?.Core.State is { } state && state.Nodes.Any(node => IsWorkedOn(node, state, each)));
-            WasSwitchedOffAsOneOfTwo |= _world.Plan.Quorum.TwoNode && Daemon?.Core.State.Voters.Count == 2;
+            WasSwitchedOffAsOneOfTwo |= _world.Plan.Quorum.TwoNode && Daemon?.Core.State.Voters.Count <= 2;
             WasSwitchedOff |= IsOn || _isInFirmware;
             _isInFirmware = false;
             PowerOff(why, isWanted);

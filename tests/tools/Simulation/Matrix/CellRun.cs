@@ -155,7 +155,8 @@ internal sealed class CellRun
             Judgement judgement = Oracle.Judge(new Observation(machines)
             {
                 Removed = _terminal.State.IsRemoved(fault.Target.Id) ? [ObserveRemoved(fault.Target)] : [],
-                IsTwoNode = _cell.Shape == Shape.Two && machines.Count(each => !each.HasNoVote) == 2,
+                IsTwoNode = _cell.Shape == Shape.Two && machines.Count(each => !each.HasNoVote) == 2
+                    && !work.IsPromotionUnfinished,
                 WaitsForAll = _cell.Shape == Shape.Two,
                 IsAtOldLevel = _cell.Work == Work.Upgrade && _terminal.State.FeatureLevel < FeatureLevels.TestedPaths,
                 IsShutDown = work.IsShutDown,

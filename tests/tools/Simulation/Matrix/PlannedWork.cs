@@ -37,6 +37,10 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     /// <summary>The fault strikes in the moment between the join of a third node and its promotion.</summary>
     public bool EndsBeforePromotion { get; private set; }
 
+    /// <summary>The fault has interrupted that promotion. It needs both former voters, and it has ended two-node mode.</summary>
+    public bool IsPromotionUnfinished => EndsBeforePromotion && world.Members.Any(each =>
+        each.Daemon?.Core.Log.Configuration is { IsJoint: true } all && all.IsVoter(world.Machines[^1].Id));
+
     /// <summary>The device was redefined while it was fencing its node.</summary>
     public bool HasOvertakenFence { get; private set; }
 
@@ -118,7 +122,13 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
         }
         else if (cell.Phase == Phase.Start)
         {
-            world.After(_random.LogMs(0.3, 500), fault.Strike);
+            world.After(_random.LogMs(0.3, 500), () =>
+            {
+                Machine third = world.Machines[^1];
+                EndsBeforePromotion |= cell is { Work: Work.AddNode, Shape: Shape.Two } && !terminal.Votes(third)
+                    && terminal.State.Configuration.Members.Contains(third.Id);
+                fault.Strike();
+            });
         }
 
         return true;
@@ -255,7 +265,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     private bool Install(Machine machine)
     {
         bool isThird = cell is { Work: Work.ReplaceNode, Machines: 3 };
-        EndsBeforePromotion = isThird && cell.Phase == Phase.End && _random.Chance(0.25);
+        EndsBeforePromotion |= isThird && cell.Phase == Phase.End && _random.Chance(0.25);
         return Boot(machine) && (!isThird || EndsBeforePromotion || terminal.Until(() => terminal.Votes(machine), seconds: 5));
     }
 
