@@ -39,8 +39,12 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
             return;
         }
 
-        _following = _following?.Term == log.Status.Term ? _following : (log.Status.Term, now);
-        if (AreGroupsReady(own, now) && _request == 0 && !host.HasRequests && !OwesVote(own, host.LeaderSpokeAt))
+        QuorumPolicy quorum = state.Settings.Values.Quorum;
+        bool areVotesChanging =
+            (quorum.TwoNode && state.Configuration.IsJoint) || SecondVote.IsComing(quorum, state.Configuration, state.Nodes);
+        _following = _following?.Term == log.Status.Term && !areVotesChanging ? _following : (log.Status.Term, now);
+        if (AreGroupsReady(own, now) && _request == 0 && !host.HasRequests && !areVotesChanging
+            && !OwesVote(own, host.LeaderSpokeAt))
         {
             NodeConfigure confirmed =
                 new() { Node = own.Id.Value, Who = FenceOperation.ByCluster, Maintenance = true, BasedOn = own.Version };
@@ -72,8 +76,6 @@ internal sealed class MaintenanceSteward(ClusterState state, MemberWatch members
 
     /// <summary>A drained node gives its vote up. Any other must have answered heartbeats of its worker.</summary>
     private bool OwesVote(NodeRecord own, MonotonicTime leaderSpokeAt) =>
-        state.Settings.Values.Quorum.TwoNode
-        && (state.Configuration.IsJoint
-            || (PairMaintenance.WorkerFor(own.Id, state) is not null
-                && (own.IsDraining || leaderSpokeAt < _following?.Since + state.Settings.Values.Timing.ElectionTimeoutMax)));
+        PairMaintenance.WorkerFor(own.Id, state) is not null
+        && (own.IsDraining || leaderSpokeAt < _following?.Since + state.Settings.Values.Timing.ElectionTimeoutMax);
 }

@@ -107,6 +107,23 @@ public sealed class TwoNodeStateTests
         Assert.True(driver.Apply(new Command { NodeJoin = join }).Accepted);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Rules, 7, true)]
+    [InlineData(FeatureLevels.Rules, 1, false)] // the vote never comes
+    [InlineData(FeatureLevels.Intent, 7, false)] // as release 0.9.0 decides
+    public void A_maintenance_waits_for_a_vote_that_is_about_to_return(uint level, int votersWanted, bool isPending)
+    {
+        var driver = new StateDriver();
+        driver.AllJoin();
+        Assert.True(driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = level } }).Accepted);
+        driver.Configure(new ClusterConfiguration([new(1)], learners: [new(2), new(3)]));
+        Assert.True(Change(driver, TwoNodeTests.Two with { VotersWanted = votersWanted }).Accepted);
+
+        Assert.True(driver.Configure(new NodeConfigure { Node = 2, Maintenance = true, AwaitsNode = true }).Accepted);
+
+        Assert.Equal(isPending, driver.Node(2).IsMaintenancePending);
+    }
+
     private static CommandOutcome Change(StateDriver driver, QuorumPolicy quorum) => driver.Apply(new Command
     {
         SettingsChange = new SettingsChange { BasedOn = driver.State.Settings.Version, Who = "ann", Settings = new ClusterSettings { Quorum = quorum }.ToSettings() },

@@ -216,6 +216,8 @@ internal sealed class NodeListChanges(
         context.FeatureLevel >= FeatureLevels.Intent
         && node is { State: NodeLifeState.Up, IsArbiter: false }
         && ((settings.Values.Quorum.TwoNode && !voters.Configuration.PartnerOf(node.Id).IsNone)
+            || (context.FeatureLevel >= FeatureLevels.Rules
+                && SecondVote.IsComing(settings.Values.Quorum, voters.Configuration, nodes.All))
             || groups.All.Any(group => SummaryRules.IsNeededOf(node, group)));
 
     private string? FaultOf(NodeAdd add)
