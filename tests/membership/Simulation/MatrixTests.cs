@@ -60,6 +60,7 @@ public sealed class MatrixTests
     [InlineData("two/add-node/power-loss/worked/start/permanent", "270114")]
     [InlineData("two/add-node/one-way-cut/worked/start/passing", "270114")]
     [InlineData("two/silent-maintenance/power-loss/worked-leader/before/passing", "270115")]
+    [InlineData("five/drained-reboot/blackout/bystander/start/permanent", "270116")]
     public void A_fault_at_the_worst_moment_is_survived_or_has_a_way_out(string cell, string seed) =>
         AssertClean("--cells", cell, "--seed", seed);
 

@@ -19,6 +19,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
     private readonly List<(Machine Machine, int Boot)> _stopped = [];
     private long? _shutdownBeganAt;
     private string? _falseAnswer;
+    private Daemon? _stoppedDaemon;
 
     public Machine Worked => worked;
 
@@ -233,6 +234,7 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
 
         Units units = worked.Units!;
         _stopped.Add((worked, worked.Boot));
+        _stoppedDaemon = worked.Daemon;
         units.Stop();
         return terminal.Until(() => units.HasStopped || worked.Units != units, 4 * Terminal.Patience) && worked.Units == units;
     }
@@ -244,7 +246,10 @@ internal sealed partial class PlannedWork(World world, Cell cell, Terminal termi
             return false;
         }
 
-        RebootsBeforeRejoin = cell.Fault == FaultKind.Blackout && terminal.State.FindNode(worked.Id)!.BootId != worked.BootId;
+        // The leader completes a waiting join by itself, also one whose daemon has stopped meanwhile.
+        RebootsBeforeRejoin = cell.Fault == FaultKind.Blackout
+            && (terminal.State.FindNode(worked.Id)!.BootId != worked.BootId
+                || _stoppedDaemon is { Core: { Incarnation.Value: 0, HasLeft: false } });
         worked.PowerOff("it reboots");
         worked.PowerIntoFirmware();
         At(Phase.Middle);
